@@ -21,6 +21,8 @@ import picocli.CommandLine.Spec;
             MemoryCommand.class,
             SizeCommand.class,
             EmbeddingCommand.class,
+            GossipCommand.class,
+            CommandsCommand.class,
             RecordingCommand.class
         },
         footer = {"", "Exit code 1 if a figure misses its limit, 2 if the command was not understood."},

@@ -35,8 +35,8 @@ final class StoreCommand implements Callable<Integer> {
             names = "--peers",
             split = ",",
             description =
-                    "What to measure beside ours: some of zookeeper, etcd, jraft, secured (ours with keys), or none "
-                            + "(default: ${DEFAULT-VALUE}).")
+                    "What to measure beside ours: some of zookeeper, etcd, jraft, secured (ours with keys), "
+                            + "plain (ours without the launcher), or none (default: ${DEFAULT-VALUE}).")
     private List<String> peers = Contenders.PEERS;
 
     @Option(

@@ -28,7 +28,7 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
     private static final double TIMES_READS = 1.5;
     private static final double TIMES_SECURED = 1.11;
     private static final double FAILOVER_MILLIS = 150;
-    private static final double WORST_FAILOVER_MILLIS = 500;
+    private static final double WORST_FAILOVER_MILLIS = 300;
     private static final double MEMORY_MIB = 600;
     private static final int PROMISED_READS_AT = 256;
     private static final double MOSTLY_BETTER = 1.0;
@@ -98,7 +98,7 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
                 Bound bound = Bound.atMost(part == Part.FAILOVER ? FAILOVER_MILLIS : MEMORY_MIB);
                 figures.add(new Figure(name, label(part, ALL), Spread.of(values), name.equals(ours) ? bound : null));
                 if (part == Part.FAILOVER) {
-                    Bound worst = name.equals(ours) ? Bound.atMost(WORST_FAILOVER_MILLIS) : null;
+                    Bound worst = name.equals(ours) || name.equals(Contenders.PLAIN) ? Bound.atMost(WORST_FAILOVER_MILLIS) : null;
                     Spread most = Spread.of(List.of(Collections.max(values)));
                     figures.add(new Figure(name, "worst failover, ms", most, worst));
                 }
@@ -109,7 +109,7 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
 
     private List<Figure> ratios(Part part, int inFlight) {
         List<String> peers = names.stream()
-                .filter(name -> !name.equals(ours) && !name.equals(Contenders.SECURED))
+                .filter(name -> !List.of(ours, Contenders.SECURED, Contenders.PLAIN).contains(name))
                 .toList();
         List<Figure> figures = new ArrayList<>();
         if (peers.size() > 1) {
@@ -146,7 +146,7 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
                     ? List.of()
                     : List.of(new Figure(ours + " to " + whom, label(part, inFlight), Spread.of(ratios), cost));
         }
-        boolean promised = whom.equals("the best") || names.size() == 2;
+        boolean promised = whom.equals("the best") || (names.size() == 2 && !whom.equals(Contenders.PLAIN));
         return ratios.isEmpty()
                 ? List.of()
                 : List.of(new Figure(

@@ -98,6 +98,13 @@ class BenchmarksTest {
     }
 
     @Test
+    void settingsOfTheBenchmarksOfGossipAndCommandsAreCheckedBeforeTheStart() {
+        assertThat(run("gossip", "--nodes", "601")).isEqualTo(2);
+        assertThat(run("commands", "--rounds", "0")).isEqualTo(2);
+        assertThat(err.toString()).contains("--nodes", "601", "--rounds");
+    }
+
+    @Test
     void settingsOfTheEmbeddingBenchmarkAreCheckedBeforeTheStart() {
         assertThat(run("embedding", "--rounds", "0")).isEqualTo(2);
         assertThat(run("embedding", "--idle", "0")).isEqualTo(2);

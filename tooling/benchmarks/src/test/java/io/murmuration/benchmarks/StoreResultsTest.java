@@ -120,6 +120,19 @@ class StoreResultsTest {
     }
 
     @Test
+    void ourNodesInAPlainJvmAreNoPeerAndHaveTheSameLimitForFailover() {
+        List<Measured> all = all();
+        for (int round = 1; round <= 3; round++) {
+            all.add(measured("plain", round, 9000));
+        }
+        StoreResults results = new StoreResults(PLAN, "ours", List.of("a", "ours", "b", "plain"), all);
+
+        assertThat(figure(results, "ours to the best", "writes/s, 1 in flight"))
+                .isEqualTo(figure(results(all()), "ours to the best", "writes/s, 1 in flight"));
+        assertThat(figure(results, "plain", "worst failover, ms").holds()).isFalse();
+    }
+
+    @Test
     void theWorstFailoverIsAFigureOfItsOwn() {
         List<Measured> all = all();
         Figure worst = figure(results(all), "ours", "worst failover, ms");

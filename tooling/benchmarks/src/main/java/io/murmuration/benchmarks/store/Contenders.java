@@ -15,12 +15,15 @@ public final class Contenders {
     /** Ours with keys, so that all connections are encrypted. */
     public static final String SECURED = "secured";
 
+    /** Ours as in a service: in a JVM without the launcher's options and its archive of classes. */
+    public static final String PLAIN = "plain";
+
     /** Ends the names of other stores with TLS. */
     static final String TLS = "-tls";
 
     /** All that the store can be measured beside. */
     public static final List<String> STORES =
-            List.of("zookeeper", "etcd", "jraft", SECURED, "zookeeper" + TLS, "etcd" + TLS);
+            List.of("zookeeper", "etcd", "jraft", SECURED, PLAIN, "zookeeper" + TLS, "etcd" + TLS);
 
     /** Those of them whose locks can be measured. */
     public static final List<String> LOCK_PEERS = List.of("zookeeper");
@@ -45,6 +48,7 @@ public final class Contenders {
             case "etcd" + TLS -> new Etcd(home, true);
             case "jraft" -> new JRaft(home);
             case SECURED -> new Murmuration(home).withKeys();
+            case PLAIN -> new Murmuration(home).inPlainJvm();
             default -> throw new IllegalArgumentException("no such peer: " + name);
         };
     }

@@ -38,6 +38,11 @@ public record Home(Path benchmarks) {
         return benchmarks.resolve("../../murmuration").normalize();
     }
 
+    /** The program that the launcher has built, and starts. */
+    Path program() {
+        return benchmarks.resolve("../agent/target/launcher/app/murmuration.jar").normalize();
+    }
+
     boolean hasLauncher() {
         return Files.isExecutable(launcher());
     }

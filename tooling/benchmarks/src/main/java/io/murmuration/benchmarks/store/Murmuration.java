@@ -18,40 +18,49 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authority makes the keys of all nodes; null if nothing is encrypted
  * @param settings further settings of the nodes
+ * @param isPlain whether they run in a JVM with the options of the peers, not by the launcher
  */
-record Murmuration(Home home, String load, @Nullable Authority authority, String settings) implements Contender {
+record Murmuration(Home home, String load, @Nullable Authority authority, String settings, boolean isPlain) implements Contender {
 
     private static final String CLUSTER = "bench";
     private static final int GOSSIP = 1;
     private static final String LOADS = "io.murmuration.benchmarks.coordination.";
 
     Murmuration(Home home) {
-        this(home, "CoordinationLoad", null, "");
+        this(home, "CoordinationLoad", null, "", false);
     }
 
     /** Returns the same nodes with keys. */
     Murmuration withKeys() {
-        return new Murmuration(home, load, Authority.create(CLUSTER, Instant.now()), settings);
+        return new Murmuration(home, load, Authority.create(CLUSTER, Instant.now()), settings, isPlain);
     }
 
     /** Returns the same nodes, which do not record what their protocols take in. */
     Murmuration withoutRecords() {
-        return new Murmuration(home, load, authority, "murmuration.record.enabled = off\n");
+        return new Murmuration(home, load, authority, "murmuration.record.enabled = off\n", isPlain);
+    }
+
+    /** Returns the same nodes, started without the launcher. */
+    Murmuration inPlainJvm() {
+        return new Murmuration(home, load, authority, settings, true);
     }
 
     @Override
     public Contender asQueue() {
-        return new Murmuration(home, "CoordinationQueue", authority, settings);
+        return new Murmuration(home, "CoordinationQueue", authority, settings, isPlain);
     }
 
     @Override
     public String name() {
+        if (isPlain) {
+            return Contenders.PLAIN;
+        }
         return authority == null ? Contenders.OURS : Contenders.SECURED;
     }
 
     @Override
     public String version() {
-        return "this build, ./murmuration node with its own JVM options";
+        return isPlain ? "this build, java -Xmx512m" : "this build, ./murmuration node with its own JVM options";
     }
 
     @Override
@@ -76,8 +85,11 @@ record Murmuration(Home home, String load, @Nullable Authority authority, String
 
     @Override
     public List<String> server(Site site, int server) throws IOException {
-        List<String> command = new ArrayList<>(List.of(home.launcher().toString(), "node"));
-        command.addAll(List.of("--name", "n" + (server + 1), "--cluster", CLUSTER));
+        List<String> command = new ArrayList<>(
+                isPlain
+                        ? List.of(Home.java(), "-Xmx512m", "-jar", home.program().toString())
+                        : List.of(home.launcher().toString()));
+        command.addAll(List.of("node", "--name", "n" + (server + 1), "--cluster", CLUSTER));
         command.addAll(List.of("--data", site.folder(server).resolve("data").toString()));
         command.addAll(List.of("--expect", Integer.toString(Site.SERVERS)));
         command.addAll(List.of("--raft", site.address(server)));
