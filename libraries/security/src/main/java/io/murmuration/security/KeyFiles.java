@@ -4,7 +4,6 @@ import io.murmuration.security.key.KeyText;
 import io.murmuration.security.key.Keys;
 import io.murmuration.security.text.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -99,13 +98,7 @@ final class KeyFiles {
     }
 
     private static String text(Path file) throws IOException {
-        byte[] bytes = bytes(file);
-        try {
-            return SavedText.of(bytes);
-        } catch (IllegalArgumentException otherEncoding) {
-            // Latin 1 has a character for each byte: damage is found by the reader of the blocks.
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
+        return SavedText.orLatin1(bytes(file));
     }
 
     /**

@@ -37,6 +37,19 @@ public final class SavedText {
         return unmarked(text).replace("\r\n", "\n").replace('\r', '\n');
     }
 
+    /**
+     * Returns the text of a file with keys or certificates as {@link #of(byte[])} does, and any
+     * other encoding as Latin 1. That has a character for each byte, so damage is found by the
+     * reader of the blocks.
+     */
+    public static String orLatin1(byte[] bytes) {
+        try {
+            return of(bytes);
+        } catch (IllegalArgumentException otherEncoding) {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+    }
+
     private static String unmarked(String text) {
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }

@@ -5,8 +5,8 @@ import io.murmuration.security.issue.Authority;
 import io.murmuration.security.key.Certificates;
 import io.murmuration.security.key.Keys;
 import io.murmuration.security.key.Subject;
+import io.murmuration.security.text.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ final class KeyFolder {
         if (Files.isDirectory(file) || Files.size(file) > MAX_BYTES) {
             throw new IllegalArgumentException("this is no key file");
         }
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
+        return SavedText.orLatin1(Files.readAllBytes(file));
     }
 
     Path target(String name) {

@@ -7,6 +7,7 @@ import io.murmuration.security.key.Keys;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -89,7 +90,7 @@ class KeysCommandTest {
         SortedMap<Path, String> contents = new TreeMap<>();
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                contents.put(file, Files.readString(file));
+                contents.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
         return contents;
@@ -127,6 +128,28 @@ class KeysCommandTest {
         Files.move(Path.of(ca), next);
 
         assertThat(refused("shop", "gamma=10.0.0.3")).contains("nothing was written: give --ca " + next);
+    }
+
+    @Test
+    void aCaInUtf16IsRead() throws IOException {
+        saveAsUtf16(Path.of(ca));
+
+        done("shop", "gamma=10.0.0.3", "--ca", ca);
+
+        assertThat(keys("gamma").authorities()).isEqualTo(keys("alpha").authorities());
+    }
+
+    @Test
+    void aNodeWhoseFileIsInUtf16KeepsItsPort() throws IOException {
+        saveAsUtf16(folder.resolve("beta.keys"));
+
+        assertThat(done("shop", "beta=10.0.0.7", "--ca", ca, "--replace")).doesNotContain("beta is new");
+
+        assertThat(keys("beta").address()).isEqualTo("10.0.0.7:27101");
+    }
+
+    private static void saveAsUtf16(Path file) throws IOException {
+        Files.writeString(file, "\ufeff" + Files.readString(file).replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
     }
 
     @Test
