@@ -1,10 +1,12 @@
 package io.murmuration.services.internal;
 
+import io.murmuration.security.text.SavedText;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.ServiceInstance;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -82,11 +84,14 @@ final class TlsProbe {
     }
 
     private static TrustManager[] trusting(String file) throws IOException, GeneralSecurityException {
-        byte[] text = Files.readAllBytes(Path.of(file));
+        byte[] saved = Files.readAllBytes(Path.of(file));
+        String text = SavedText.orLatin1(saved);
+        // Without blocks it may be the binary form DER.
+        byte[] bytes = text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : saved;
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (Certificate each :
-                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(text))) {
+                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes))) {
             store.setCertificateEntry("ca-" + store.size(), each);
         }
         if (store.size() == 0) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
@@ -98,6 +99,20 @@ class HttpsProbeTest {
         assertThat(https(certificate.toString(), "billing.example.com", true))
                 .isEqualTo(new CheckRunner.Result(Health.PASSING, "GET /health: HTTP/1.1 200 OK"));
         assertThat(https("", "", false).health()).isEqualTo(Health.PASSING);
+    }
+
+    @Test
+    void theCaMayBeSavedOnWindowsOrInBinaryForm() throws IOException {
+        String text = Files.readString(certificate);
+        byte[] der = Base64.getMimeDecoder().decode(text.replaceAll("-----.*-----", ""));
+        for (Path file : List.of(
+                Files.write(folder.resolve("ca.der"), der),
+                Files.writeString(folder.resolve("latin.pem"), "M\u00fcller\n" + text, StandardCharsets.ISO_8859_1),
+                Files.writeString(folder.resolve("utf16.pem"), "\ufeff" + text, StandardCharsets.UTF_16LE),
+                Files.writeString(folder.resolve("marked.pem"), "\ufeff" + text))) {
+            CheckRunner.Result result = https(file.toString(), "billing.example.com", true);
+            assertThat(result.health()).as("%s: %s", file, result.reason()).isEqualTo(Health.PASSING);
+        }
     }
 
     @Test
