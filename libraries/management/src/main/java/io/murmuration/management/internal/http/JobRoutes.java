@@ -1,10 +1,8 @@
 package io.murmuration.management.internal.http;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.JobStatus;
-import java.util.List;
 
 /** The routes of scheduled jobs. */
 final class JobRoutes {
@@ -20,25 +18,21 @@ final class JobRoutes {
                 200, JsonNodeFactory.instance.objectNode().put("name", name).put("reset", reset));
     }
 
-    static Answer list(ManagedStore store, Parameters query) throws InterruptedException {
+    static Listing list(ManagedStore store, Parameters query) throws InterruptedException {
         query.refuseOthers();
-        return Answer.json(200, json(StoreRoutes.await(store.coordination().jobs())));
+        return Listing.of("jobs", StoreRoutes.await(store.coordination().jobs()), JobRoutes::json);
     }
 
-    static ObjectNode json(List<JobStatus> all) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        ArrayNode jobs = json.putArray("jobs");
-        for (JobStatus each : all) {
-            ObjectNode job = jobs.addObject().put("name", each.name());
-            each.finished().ifPresent(tick -> job.put("finished", tick.toString()));
-            each.running().ifPresent(tick -> job.put("running", tick.toString()).put("cut_off", each.isCutOff()));
-            each.next().ifPresent(tick -> job.put("next", tick.toString()));
-            job.put("node", each.node());
-            each.succeeded().ifPresent(time -> job.put("succeeded", time.toString()));
-            if (each.failures() > 0) {
-                job.put("failures", each.failures()).put("error", each.error());
-            }
+    static ObjectNode json(JobStatus status) {
+        ObjectNode job = JsonNodeFactory.instance.objectNode().put("name", status.name());
+        status.finished().ifPresent(tick -> job.put("finished", tick.toString()));
+        status.running().ifPresent(tick -> job.put("running", tick.toString()).put("cut_off", status.isCutOff()));
+        status.next().ifPresent(tick -> job.put("next", tick.toString()));
+        job.put("node", status.node());
+        status.succeeded().ifPresent(time -> job.put("succeeded", time.toString()));
+        if (status.failures() > 0) {
+            job.put("failures", status.failures()).put("error", status.error());
         }
-        return json;
+        return job;
     }
 }

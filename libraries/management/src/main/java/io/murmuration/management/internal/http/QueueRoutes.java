@@ -1,7 +1,6 @@
 package io.murmuration.management.internal.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.Coordination;
@@ -61,25 +60,23 @@ final class QueueRoutes {
     private final Semaphore free = new Semaphore(MAX_TAKEN);
     private final Map<String, Taken> taken = new ConcurrentHashMap<>();
 
-    static Answer list(ManagedStore store, Request query) throws InterruptedException {
+    static Listing list(ManagedStore store, Request query) throws InterruptedException {
         Optional<String> name = query.text("name");
         query.refuseOthers();
         List<QueueCounts> found = name.isPresent()
                 ? List.of(
                         StoreRoutes.await(store.coordination().queue(name.get()).counts()))
                 : StoreRoutes.await(store.coordination().queues());
-        ObjectNode json = object();
-        ArrayNode all = json.putArray("queues");
-        for (QueueCounts each : found) {
-            all.addObject()
-                    .put("name", each.name())
-                    .put("ready", each.ready())
-                    .put("delayed", each.delayed())
-                    .put("claimed", each.claimed())
-                    .put("dead", each.dead())
-                    .put("consumers", each.consumers());
-        }
-        return Answer.json(200, json);
+        return Listing.of("queues", found, QueueRoutes::json);
+    }
+
+    private static ObjectNode json(QueueCounts queue) {
+        return object().put("name", queue.name())
+                .put("ready", queue.ready())
+                .put("delayed", queue.delayed())
+                .put("claimed", queue.claimed())
+                .put("dead", queue.dead())
+                .put("consumers", queue.consumers());
     }
 
     static Answer put(ManagedStore store, Request query) throws IOException, InterruptedException {

@@ -110,7 +110,7 @@ final class Routes {
         store("POST", "/elections/resign", SMALL, ELECTION, ElectionRoutes::resign);
         store("POST", "/singletons/hand-over", SMALL, WORKER, ElectionRoutes::handOver);
 
-        store("GET", "/queues", SMALL, BY_STORE, QueueRoutes::list);
+        store("GET", "/queues", LARGE, BY_STORE, QueueRoutes::list);
         store("POST", "/queues", SMALL, BY_STORE, QueueRoutes::put);
         store("POST", "/queues/acknowledge", SMALL, BY_STORE, queues::acknowledge);
         store("GET", "/queues/dead", LARGE, BY_STORE, QueueRoutes::dead);

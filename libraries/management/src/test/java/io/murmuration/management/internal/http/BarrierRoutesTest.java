@@ -129,12 +129,13 @@ class BarrierRoutesTest {
                 3,
                 "disk full");
 
-        assertThat(JobRoutes.json(List.of(report, sweep)))
-                .hasToString("{\"jobs\":[{\"name\":\"report\",\"finished\":\"2026-01-02T03:00:00Z\","
-                        + "\"next\":\"2026-01-02T04:00:00Z\",\"node\":\"beta\"},"
-                        + "{\"name\":\"sweep\",\"running\":\"2026-01-02T04:00:00Z\",\"cut_off\":true,"
+        assertThat(JobRoutes.json(report))
+                .hasToString("{\"name\":\"report\",\"finished\":\"2026-01-02T03:00:00Z\","
+                        + "\"next\":\"2026-01-02T04:00:00Z\",\"node\":\"beta\"}");
+        assertThat(JobRoutes.json(sweep))
+                .hasToString("{\"name\":\"sweep\",\"running\":\"2026-01-02T04:00:00Z\",\"cut_off\":true,"
                         + "\"node\":\"alpha\",\"succeeded\":\"2026-01-02T03:00:00Z\","
-                        + "\"failures\":3,\"error\":\"disk full\"}]}");
+                        + "\"failures\":3,\"error\":\"disk full\"}");
     }
 
     @Test

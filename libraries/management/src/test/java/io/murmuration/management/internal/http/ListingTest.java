@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +49,11 @@ class ListingTest {
     @RegisterExtension
     static final MemoryNode NODE = new MemoryNode();
 
+    /** For what would change the lists of the other node. */
+    @RegisterExtension
+    static final MemoryNode CROWDED = new MemoryNode();
+
+    private static final int MANY = 1_200;
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String LARGE = "x".repeat(60_000);
 
@@ -167,6 +173,42 @@ class ListingTest {
                 "/services?name=large",
                 number -> InstanceCodec.key("large", "" + number),
                 InstanceCodec.encode(instance));
+    }
+
+    @Test
+    void aLongListOfQueuesIsSentWhileItIsWritten() throws IOException {
+        for (int i = 0; i < MANY; i++) {
+            MemoryNode.get(CROWDED.coordination().queue(longName(i)).put("item"));
+        }
+
+        assertSentInChunks("queues");
+    }
+
+    @Test
+    void aLongListOfJobsIsSentWhileItIsWritten() throws IOException {
+        Coordination coordination = CROWDED.coordination();
+        for (int i = 0; i < MANY; i++) {
+            // They end with the node.
+            coordination.every(longName(i), Duration.ofDays(1), run -> {});
+        }
+        Awaitility.await("the jobs")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> MemoryNode.get(coordination.jobs()).size() == MANY);
+
+        assertSentInChunks("jobs");
+    }
+
+    private static String longName(int number) {
+        return "x".repeat(180) + number;
+    }
+
+    /** The length of a response is known only if it is in memory as a whole. */
+    private static void assertSentInChunks(String list) throws IOException {
+        try (RawRequest answer = CROWDED.open("GET", "/" + list, "")) {
+            assertThat(answer.head()).anyMatch("Transfer-Encoding: chunked"::equalsIgnoreCase);
+            String body = answer.body().replaceAll("(^|\r\n)\\p{XDigit}+\r\n", "");
+            assertThat(JSON.readTree(body).path(list)).hasSize(MANY);
+        }
     }
 
     private static Bytes document() {
