@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class Lock {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lock.class);
+
+    private static final long NO_SESSION = -1;
 
     private final RecipeClient client;
     private final @Nullable Session session;
@@ -159,9 +162,7 @@ public final class Lock {
         long flow = LockOwner.flow();
         // Reports an invalid request here, to the caller.
         asked(1, flow);
-        CompletionStage<Session> opened =
-                session == null ? client.session() : CompletableFuture.completedStage(session);
-        opened.whenComplete((open, failure) -> {
+        opened().whenComplete((open, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(GroupClient.reasonOf(failure));
             } else {
@@ -172,6 +173,10 @@ public final class Lock {
         timeout.ifPresent(time -> limit(result, time));
     }
 
+    private CompletionStage<Session> opened() {
+        return session == null ? client.session() : CompletableFuture.completedStage(session);
+    }
+
     private void limit(CompletableFuture<?> result, Duration time) {
         Runnable callOff = client.timing()
                 .after(time, () -> failLate("was not acquired within " + time.toMillis() + " ms", result));
@@ -180,7 +185,10 @@ public final class Lock {
 
     /** Fails with a message that names the holder, if a short look at the store finds one. */
     private void failLate(String what, CompletableFuture<?> result) {
-        Acquire asked = asked(1, LockOwner.flow());
+        // The caller does not wait for a session that is not open yet: it holds nothing.
+        AtomicLong own = new AtomicLong(NO_SESSION);
+        opened().thenAccept(open -> own.set(open.id()));
+        Acquire asked = asked(own.get(), LockOwner.flow());
         String late = "lock '" + String.join("' and '", asked.names()) + "' " + what;
         HolderSearch.holders(client.groupClient(), asked)
                 .whenComplete((holders, failure) ->

@@ -12,6 +12,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.murmuration.consensus.CoordinationCommand.AcquireLock;
+import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.CoordinationException;
@@ -146,6 +147,32 @@ class LocksTest {
                 .failsWithin(LONG)
                 .withThrowableThat()
                 .withMessageContaining("is not free: " + holder);
+        get(held.release());
+    }
+
+    @Test
+    void theErrorSaysIfTheHolderHasTheSameSession() {
+        Locks shared = coordination.locks();
+        Held held = get(shared.lock("ours").acquireAsync());
+        for (Duration timeout : List.of(Duration.ZERO, Duration.ofMillis(20))) {
+            assertThatThrownBy(() -> onAnotherThread(() -> shared.lock("ours").acquireAsync(timeout)))
+                    .hasMessageContainingAll("another owner in this same session", "Locks.as(name)");
+        }
+        get(held.release());
+    }
+
+    @Test
+    void theErrorGivesNoAdviceThatCannotHelp() {
+        long lease = get(coordination.leases().grant(LONG));
+        get(coordination.locks().submit(Acquire.exclusive("theirs", lease, Bytes.of("other"))));
+        Lock permit = coordination.locks().semaphore("single", 1).permits(1);
+        Held held = get(permit.acquireAsync());
+
+        for (Lock lock : List.of(coordination.locks().lock("theirs"), permit)) {
+            assertThatThrownBy(() -> get(lock.acquireAsync(Duration.ZERO)))
+                    .hasMessageContaining("is held by")
+                    .hasMessageNotContaining("Locks.as");
+        }
         get(held.release());
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.lock;
 
 import io.murmuration.consensus.api.Acquire;
+import io.murmuration.consensus.api.LockMode;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.RangeResult;
 import io.murmuration.consensus.api.ReadMode;
@@ -22,11 +23,15 @@ public final class HolderSearch {
 
     private static final int HOLDERS_MAX = 3;
 
+    private static final String SAME_SESSION = "; another owner in this same session has it: each thread and each "
+            + "Locks object is an owner of its own, so use Locks.as(name) if they are meant to be one";
+
     private HolderSearch() {}
 
     /**
      * Returns a sentence such as {@code 'seats' is held by alpha (token 17)}; empty if nobody holds
-     * any of the locks. Fails if the store does not answer at once.
+     * any of the locks. It says so if a holder has the session of {@code wanted}. Fails if the
+     * store does not answer at once.
      */
     public static CompletionStage<String> holders(GroupClient client, Acquire wanted) {
         CompletionStage<String> all = CompletableFuture.completedStage("");
@@ -41,10 +46,10 @@ public final class HolderSearch {
         Op.Range requests = Op.Range.of(LockKey.requests(wanted.space(), name)).withLimit(HOLDERS_MAX);
         return client.within(PATIENCE)
                 .query(ReadMode.LINEARIZABLE, () -> StoreCodec.encode(requests), StoreCodec::decodeRange)
-                .thenApply(found -> describe(name, found));
+                .thenApply(found -> describe(wanted, name, found));
     }
 
-    private static String describe(String name, RangeResult found) {
+    private static String describe(Acquire wanted, String name, RangeResult found) {
         List<LockEntry> held = found.entries().stream()
                 .filter(entry -> LockKey.of(entry.key()) != null)
                 .map(LockEntry::of)
@@ -53,11 +58,15 @@ public final class HolderSearch {
         if (held.isEmpty()) {
             return "";
         }
+        // Permits have no owner that a caller can name.
+        boolean ours = wanted.mode() != LockMode.PERMITS
+                && held.stream().anyMatch(entry -> entry.session() == wanted.session());
         return "'" + name + "' is held by "
                 + held.stream()
                         .map(entry ->
                                 (entry.node().isEmpty() ? "session " + Long.toHexString(entry.session()) : entry.node())
                                         + " (token " + entry.token() + ")")
-                        .collect(Collectors.joining(", "));
+                        .collect(Collectors.joining(", "))
+                + (ours ? SAME_SESSION : "");
     }
 }
