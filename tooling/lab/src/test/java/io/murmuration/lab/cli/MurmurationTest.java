@@ -63,9 +63,11 @@ class MurmurationTest {
     void helpShowsWhatACommandNeeds() {
         assertThat(run("config", "rollout", "start", "--help")).isEqualTo(ExitCode.OK);
         assertThat(run("latch", "down", "--help")).isEqualTo(ExitCode.OK);
+        assertThat(run("lock", "--help")).isEqualTo(ExitCode.OK);
 
         assertThat(out.toString())
                 .contains("NAME CONTENT...", " --count=N")
+                .contains("murmuration lock [OPTIONS] NAME -- COMMAND...", "murmuration lock (list | waits) [OPTIONS]")
                 .doesNotContain("NAME CONTENT NAME CONTENT", "[--count=N]");
     }
 

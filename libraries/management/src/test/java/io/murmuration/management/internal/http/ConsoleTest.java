@@ -154,6 +154,10 @@ class ConsoleTest extends InBrowser {
                     .until(() -> browser.findElement(By.xpath("//tr[th='report']"))
                             .getText()
                             .contains("finished"));
+            assertThat(browser.findElement(By.tagName("main")).getText())
+                    .containsPattern("\\b1 queue\\b")
+                    .containsPattern("\\d:\\d\\d:\\d\\d")
+                    .doesNotContainPattern("\\d{4}-\\d\\d-\\d\\dT");
             follow("1");
             await("Dead items of mail");
         } finally {

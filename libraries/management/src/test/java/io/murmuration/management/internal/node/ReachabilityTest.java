@@ -1,14 +1,19 @@
 package io.murmuration.management.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.machine.FeatureLevel;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +96,42 @@ class ReachabilityTest {
             checkTwice();
             assertThat(unreachable).contains(endpoint, "another node answers there");
         }
+    }
+
+    @Test
+    void aNodeThatAcceptsNoConnectionInTimeIsBlamedAtTheFifthCheck() throws IOException {
+        List<Socket> waiting = new ArrayList<>();
+        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            endpoint = "127.0.0.1:" + busy.getLocalPort();
+            assumeTrue(fillBacklog(busy, waiting), "this system lets no connection wait");
+            checkTwice();
+            checkTwice();
+            assertThat(unreachable).as("a slow start").isEqualTo("not called");
+
+            reachability.check();
+
+            assertThat(unreachable).contains(endpoint, "nothing accepts a connection there in time");
+        } finally {
+            for (Socket socket : waiting) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Connects to a server that accepts nothing; returns whether an attempt has got no answer. */
+    private static boolean fillBacklog(ServerSocket server, List<Socket> waiting) throws IOException {
+        while (waiting.size() < 10) {
+            Socket socket = new Socket();
+            waiting.add(socket);
+            try {
+                socket.connect(server.getLocalSocketAddress(), 500);
+            } catch (SocketTimeoutException full) {
+                return true;
+            } catch (ConnectException refused) {
+                return false;
+            }
+        }
+        return false;
     }
 
     @Test
