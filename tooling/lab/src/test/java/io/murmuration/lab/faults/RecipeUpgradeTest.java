@@ -1,7 +1,6 @@
 package io.murmuration.lab.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.MurmurationClient;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are upgraded before the nodes, which do not know all of their commands. */
 @Tag("upgrade")
+@Tag("turn-1")
 @ExtendWith(WholeMachine.class)
 class RecipeUpgradeTest {
 
@@ -27,7 +27,6 @@ class RecipeUpgradeTest {
 
     @Test
     void aQueueAndAJobOfThisReleaseWorkAtANodeOfMilestone2(@TempDir Path folder) throws Exception {
-        assumeTrue(Integer.getInteger("murmuration.upgrade.from", 2) == 2, "milestone 1 has neither");
         String address = "127.0.0.1:" + SecuredNodes.ports(1).get(0);
         SecuredNodes nodes = new SecuredNodes(folder);
         try {
