@@ -249,6 +249,7 @@
           <!-- What is given to Maven as -Dmurmuration.… reaches the tests too: Surefire passes user properties on. -->
           <systemPropertyVariables>
             <murmuration.root>${maven.multiModuleProjectDirectory}</murmuration.root>
+            <murmuration.build.java>${java.home}</murmuration.build.java>
           </systemPropertyVariables>
         </configuration>
       </plugin>
