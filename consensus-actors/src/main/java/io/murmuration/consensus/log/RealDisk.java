@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RealDisk implements Disk {
 
-    private static final int ZEROS_BYTES = 1 << 20;
+    /**
+     * A large file is synced in parts of this size. Durable writes of the log wait for the sync of
+     * any file on their disk: some 90 ms for 64 MiB at once, and 2 ms for such a part.
+     */
+    static final int SYNC_BYTES = 1 << 20;
 
     /**
      * Names that file systems and the macOS Finder create by themselves, and those that a crashed
@@ -84,13 +88,13 @@ public final class RealDisk implements Disk {
     public File create(String name, long sizeBytes) throws IOException {
         Path path = directory.resolve(name);
         Files.deleteIfExists(path);
-        RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
+        RealFile file = new RealFile(path, new RandomAccessFile(path.toFile(), "rw"));
         try {
-            byte[] zeros = new byte[(int) Math.min(sizeBytes, ZEROS_BYTES)];
-            for (long left = sizeBytes; left > 0; left -= zeros.length) {
-                file.write(zeros, 0, (int) Math.min(left, zeros.length));
+            byte[] zeros = new byte[(int) Math.min(sizeBytes, SYNC_BYTES)];
+            for (long at = 0; at < sizeBytes; at += zeros.length) {
+                file.write(at, zeros, (int) Math.min(sizeBytes - at, zeros.length));
             }
-            return new RealFile(path, file);
+            return file;
         } catch (IOException e) {
             file.close();
             throw e;
@@ -176,11 +180,12 @@ public final class RealDisk implements Disk {
         }
     }
 
-    private static final class RealFile implements File {
+    static final class RealFile implements File {
 
         private final Path path;
         private final RandomAccessFile file;
         private @Nullable FileChannel durable;
+        private long unsyncedBytes;
 
         RealFile(Path path, RandomAccessFile file) {
             this.path = path;
@@ -225,10 +230,23 @@ public final class RealDisk implements Disk {
         public void write(long position, ByteBuffer bytes) throws IOException {
             byte[] array = new byte[bytes.remaining()];
             bytes.get(array);
+            write(position, array, array.length);
+        }
+
+        private void write(long position, byte[] array, int length) throws IOException {
+            if (unsyncedBytes >= SYNC_BYTES) {
+                force();
+            }
             synchronized (file) {
                 file.seek(position);
-                file.write(array);
+                file.write(array, 0, length);
             }
+            unsyncedBytes += length;
+        }
+
+        /** Returns how much the next sync has to write. */
+        long unsyncedBytes() {
+            return unsyncedBytes;
         }
 
         @Override
@@ -247,6 +265,7 @@ public final class RealDisk implements Disk {
         @Override
         public void force() throws IOException {
             file.getFD().sync();
+            unsyncedBytes = 0;
         }
 
         @Override

@@ -24,7 +24,7 @@ final class SegmentPool {
     private final IntUnaryOperator salts;
     private final Deque<Segment> inUse = new ArrayDeque<>();
     private final Deque<Segment> spares = new ArrayDeque<>();
-    private @Nullable Segment next;
+    private volatile @Nullable Segment next;
 
     /**
      * Creates an empty pool.
@@ -59,8 +59,8 @@ final class SegmentPool {
         }
     }
 
-    /** Says whether the next segment is ready. */
-    synchronized boolean hasNext() {
+    /** Says whether the next segment is ready. Does not wait while it is prepared: writes ask. */
+    boolean hasNext() {
         return next != null;
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.raft.Entry;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -45,6 +46,20 @@ class RealDiskTest {
         assertThat(log.recovery().wasTorn()).isFalse();
         log.close();
         assertThat(new RealDisk(directory).list()).hasSizeLessThan(12);
+    }
+
+    @Test
+    void largeFilesAreSyncedInParts() throws IOException {
+        int size = 3 * RealDisk.SYNC_BYTES + 5;
+        try (RealDisk.RealFile file = (RealDisk.RealFile) new RealDisk(folder).create("large", size)) {
+            assertThat(file.sizeBytes()).isEqualTo(size);
+            assertThat(file.unsyncedBytes()).isEqualTo(5);
+
+            for (long at = size; at < 2L * size; at += 1 << 16) {
+                file.write(at, ByteBuffer.allocate(1 << 16));
+                assertThat(file.unsyncedBytes()).isBetween(1L << 16, RealDisk.SYNC_BYTES + (1L << 16));
+            }
+        }
     }
 
     @Test

@@ -174,6 +174,31 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void writesGoOnWhileTheNextSegmentIsPrepared() throws InterruptedException {
+        CountDownLatch preparing = new CountDownLatch(1);
+        CountDownLatch goOn = new CountDownLatch(1);
+        SegmentedLog segments = SegmentedLog.create(disk, Logs.IDENTITY, Logs.INITIAL, FEW, new Random(1));
+        disk.listener = () -> {
+            if (Thread.currentThread().getName().equals("murmuration-log-segments-a")) {
+                preparing.countDown();
+                awaitQuietly(goOn);
+            }
+        };
+        try (WriteAheadLog log = new WriteAheadLog(segments, FEW, listener(), nanos::get)) {
+            try {
+                preparing.await();
+                for (int index = 1; index <= 3; index++) {
+                    log.offer(append(entry(1, index)));
+                    assertThat(next()).isEqualTo(append(entry(1, index)));
+                }
+                assertThat(log.writeHere(List.of(append(entry(1, 4))))).isFalse();
+            } finally {
+                goOn.countDown();
+            }
+        }
+    }
+
+    @Test
     void largeWritesAreLeftToTheLogsThread() {
         try (WriteAheadLog log = start()) {
             assertThat(log.writeHere(List.of(append(entry(1, 1, 5000))))).isFalse();
