@@ -18,6 +18,9 @@ public final class Bytes implements Comparable<Bytes> {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
+    /** Up to this length, a loop compares faster than the JDK's method in code of its first compiler. */
+    private static final int SHORT_BYTES = 16;
+
     private final byte[] bytes;
     private int hash;
 
@@ -81,7 +84,17 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public int compareTo(Bytes other) {
-        return Arrays.compareUnsigned(bytes, other.bytes);
+        byte[] others = other.bytes;
+        int common = Math.min(bytes.length, others.length);
+        if (common > SHORT_BYTES) {
+            return Arrays.compareUnsigned(bytes, others);
+        }
+        for (int i = 0; i < common; i++) {
+            if (bytes[i] != others[i]) {
+                return (bytes[i] & 0xff) - (others[i] & 0xff);
+            }
+        }
+        return bytes.length - others.length;
     }
 
     @Override

@@ -7,17 +7,19 @@ public enum LockSpace {
     /** Elections, below {@code /_elections/}. */
     ELECTIONS("/_elections/", "election");
 
-    private final String prefix;
+    @SuppressWarnings("ImmutableEnumChecker") // Bytes are immutable
+    private final Bytes prefix;
+
     private final String word;
 
     LockSpace(String prefix, String word) {
-        this.prefix = prefix;
+        this.prefix = Bytes.of(prefix);
         this.word = word;
     }
 
     /** Returns the prefix of the keys of all its queues. */
     public Bytes prefix() {
-        return Bytes.of(prefix);
+        return prefix;
     }
 
     /** Returns the word for one of them in messages. */

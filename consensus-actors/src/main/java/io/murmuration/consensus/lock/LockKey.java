@@ -22,6 +22,9 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
     private static final String DELAY = "#delay";
     private static final byte MARK = '#';
 
+    /** Each change of a key looks at all of them, and {@code values()} makes a copy. */
+    private static final LockSpace[] SPACES = LockSpace.values();
+
     /** Returns the key of the queue, which itself has no value. */
     public static Bytes queue(LockSpace space, String name) {
         return space.prefix().concat(Bytes.of(name));
@@ -60,7 +63,7 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
     }
 
     private static @Nullable LockSpace spaceOf(Bytes key) {
-        for (LockSpace space : LockSpace.values()) {
+        for (LockSpace space : SPACES) {
             if (key.startsWith(space.prefix())) {
                 return space;
             }
