@@ -91,6 +91,7 @@ public final class Murmuration implements AutoCloseable {
      */
     @InternalApi
     public static ActorSystem<Void> createSystem(Config settings) {
+        ClassPreloader.start();
         return OwnSystem.withResources(() -> {
             Config all = OwnSystem.complete(settings.withFallback(ConfigFactory.defaultApplication()));
             // Reports a wrong setting before anything starts.
