@@ -11,21 +11,35 @@ public final class AgentMain {
     private AgentMain() {}
 
     /** Runs the command line and ends the process with its exit code. */
-    public static void main(String[] args) {
-        run(args, Murmuration.commandLine(args));
+    public static void main(String[] args) throws InterruptedException {
+        run(args);
     }
 
-    /** Runs this command line and ends the process with its exit code. */
-    public static void run(String[] args, CommandLine line) {
-        // By default the JVM caches an address for 30 s and an unknown name for 10 s. Addresses of
-        // pods change.
-        if (Security.getProperty("networkaddress.cache.ttl") == null) {
-            Security.setProperty("networkaddress.cache.ttl", "1");
-        }
-        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+    /**
+     * Does the same as {@link #main}.
+     *
+     * @param further commands of other modules
+     */
+    public static void run(String[] args, Class<?>... further) throws InterruptedException {
+        // The JDK logs a security property that is set, and opens all jars to find a logger.
+        Thread properties = new Thread(AgentMain::cacheNamesBriefly, "security-properties");
+        properties.start();
+        CommandLine line = Murmuration.commandLine(args, further);
+        properties.join();
         AkkaManifests.use();
         int exitCode = line.execute(args);
         System.out.flush();
         System.exit(exitCode);
+    }
+
+    /**
+     * By default the JVM caches an address for 30 s and an unknown name for 10 s. Addresses of pods
+     * change.
+     */
+    private static void cacheNamesBriefly() {
+        if (Security.getProperty("networkaddress.cache.ttl") == null) {
+            Security.setProperty("networkaddress.cache.ttl", "1");
+        }
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 }

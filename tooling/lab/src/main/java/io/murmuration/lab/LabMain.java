@@ -17,8 +17,8 @@ public final class LabMain {
     private LabMain() {}
 
     /** Runs the command line and ends the process with its exit code. */
-    public static void main(String[] args) {
-        AgentMain.run(args, Murmuration.commandLine(args, FURTHER));
+    public static void main(String[] args) throws InterruptedException {
+        AgentMain.run(args, FURTHER);
     }
 
     /** Returns the command line, ready to execute. */

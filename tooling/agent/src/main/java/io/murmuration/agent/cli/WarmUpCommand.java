@@ -7,47 +7,43 @@ import io.murmuration.agent.node.NodeProcess;
 import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.management.internal.node.RunDirectory;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help.Ansi;
 
 /** Runs a node briefly, so that the launcher can record which classes a start needs. */
-@Command(name = "warm-up", hidden = true, description = "Starts a node, requests its members and exits.")
+@Command(name = "warm-up", hidden = true, description = "Starts a node, runs some commands and exits.")
 final class WarmUpCommand implements Callable<Integer> {
+
+    private static final String NAME = "warm-up";
 
     @Override
     public Integer call() throws IOException {
-        NodeLog.choose(NodeLog.Form.TEXT, "warm-up");
+        NodeLog.choose(NodeLog.Form.TEXT, NAME);
         HostPort anywhere = new HostPort("127.0.0.1", 0);
         NodeOptions options = new NodeOptions(
-                "warm-up",
-                "warm-up",
-                anywhere,
-                null,
-                List.of(),
-                Map.of(),
-                null,
-                null,
-                false,
-                null,
-                ConsensusOptions.NONE);
+                NAME, NAME, anywhere, null, List.of(), Map.of(), null, null, false, null, ConsensusOptions.NONE);
         Path folder = Files.createTempDirectory("murmuration-warm-up");
         try {
             NodeProcess node =
                     NodeProcess.start(options, new NodeProcess.Http(anywhere, true), new RunDirectory(folder));
-            NodeClient client = new NodeClient(URI.create(node.run().http()));
-            MembersText.table(client.get("/members"), Ansi.OFF);
-            MembersText.json(client.get("/members"));
+            run("--help");
+            run("members", "--node", NAME, "--run-dir", folder.toString());
+            run("members", "--json", "--node", NAME, "--run-dir", folder.toString());
+            // The node has no store: this fails, when it has loaded most of what it needs.
+            run("kv", "get", "key", "--node", NAME, "--run-dir", folder.toString());
             node.leave();
             node.awaitEnd();
         } finally {
             Files.deleteIfExists(folder);
         }
         return ExitCode.OK;
+    }
+
+    private static void run(String... arguments) {
+        Murmuration.commandLine(arguments).execute(arguments);
     }
 }
