@@ -42,6 +42,18 @@ final class EmbeddingCommand implements Callable<Integer> {
     private int idleSeconds = 30;
 
     @Option(
+            names = "--warmup",
+            paramLabel = "SECONDS",
+            description = "Idle time before that, in which the JVM compiles (default: ${DEFAULT-VALUE}).")
+    private int warmUpSeconds = 5;
+
+    @Option(
+            names = "--only",
+            paramLabel = "TEXT",
+            description = "Only services whose names have this, such as '1 of 3'.")
+    private String only = "";
+
+    @Option(
             names = "--peers",
             split = ",",
             description = "What to measure beside ours: hazelcast, zookeeper (by Curator), or none "
@@ -54,12 +66,19 @@ final class EmbeddingCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--rounds and --idle must be at least 1: " + rounds + ", " + idleSeconds);
         }
+        if (warmUpSeconds < 0) {
+            throw new ParameterException(spec.commandLine(), "--warmup must be at least 0: " + warmUpSeconds);
+        }
         if (!peers.equals(List.of(NONE)) && !EmbeddingRounds.PEERS.containsAll(peers)) {
             throw new ParameterException(
                     spec.commandLine(), "--peers must be from " + EmbeddingRounds.PEERS + ", or none: " + peers);
         }
-        Duration idle = Duration.ofSeconds(idleSeconds);
+        EmbeddingRounds.Idle idle =
+                new EmbeddingRounds.Idle(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(idleSeconds));
         EmbeddingRounds run = new EmbeddingRounds(rounds, idle, peers, Home.told(), printing::say);
+        if (!run.keepOnly(only)) {
+            throw new ParameterException(spec.commandLine(), "--only is in the name of no service: " + only);
+        }
         return printing.print("embedding", figures(run.run()));
     }
 

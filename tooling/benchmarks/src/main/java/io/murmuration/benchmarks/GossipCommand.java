@@ -100,7 +100,8 @@ final class GossipCommand implements Callable<Integer> {
         Bound limit = nodes == USUAL_NODES ? Bound.atMost(MAX_PERCENT) : null;
         return List.of(
                 new Figure(subject, "idle CPU, % of a processor", Spread.of(percent), limit),
-                new Figure(subject, "live members in the smallest view", Spread.of(List.of(seen)), Bound.atLeast(nodes)));
+                new Figure(
+                        subject, "live members in the smallest view", Spread.of(List.of(seen)), Bound.atLeast(nodes)));
     }
 
     private static Duration processorTime() {

@@ -34,9 +34,8 @@ final class StoreCommand implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            description =
-                    "What to measure beside ours: some of zookeeper, etcd, jraft, secured (ours with keys), "
-                            + "plain (ours without the launcher), or none (default: ${DEFAULT-VALUE}).")
+            description = "What to measure beside ours: some of zookeeper, etcd, jraft, secured (ours with keys), "
+                    + "plain (ours without the launcher), or none (default: ${DEFAULT-VALUE}).")
     private List<String> peers = Contenders.PEERS;
 
     @Option(

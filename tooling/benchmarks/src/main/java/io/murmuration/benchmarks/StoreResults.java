@@ -98,7 +98,9 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
                 Bound bound = Bound.atMost(part == Part.FAILOVER ? FAILOVER_MILLIS : MEMORY_MIB);
                 figures.add(new Figure(name, label(part, ALL), Spread.of(values), name.equals(ours) ? bound : null));
                 if (part == Part.FAILOVER) {
-                    Bound worst = name.equals(ours) || name.equals(Contenders.PLAIN) ? Bound.atMost(WORST_FAILOVER_MILLIS) : null;
+                    Bound worst = name.equals(ours) || name.equals(Contenders.PLAIN)
+                            ? Bound.atMost(WORST_FAILOVER_MILLIS)
+                            : null;
                     Spread most = Spread.of(List.of(Collections.max(values)));
                     figures.add(new Figure(name, "worst failover, ms", most, worst));
                 }
@@ -109,7 +111,8 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
 
     private List<Figure> ratios(Part part, int inFlight) {
         List<String> peers = names.stream()
-                .filter(name -> !List.of(ours, Contenders.SECURED, Contenders.PLAIN).contains(name))
+                .filter(name ->
+                        !List.of(ours, Contenders.SECURED, Contenders.PLAIN).contains(name))
                 .toList();
         List<Figure> figures = new ArrayList<>();
         if (peers.size() > 1) {

@@ -108,7 +108,8 @@ class BenchmarksTest {
     void settingsOfTheEmbeddingBenchmarkAreCheckedBeforeTheStart() {
         assertThat(run("embedding", "--rounds", "0")).isEqualTo(2);
         assertThat(run("embedding", "--idle", "0")).isEqualTo(2);
+        assertThat(run("embedding", "--warmup", "-1")).isEqualTo(2);
         assertThat(run("embedding", "--peers", "etcd")).isEqualTo(2);
-        assertThat(err.toString()).contains("--rounds", "--idle", "etcd");
+        assertThat(err.toString()).contains("--rounds", "--idle", "--warmup", "etcd");
     }
 }

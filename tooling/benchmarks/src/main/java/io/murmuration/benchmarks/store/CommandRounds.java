@@ -27,7 +27,10 @@ public final class CommandRounds {
         try (Children children = new Children()) {
             String anyPort = Site.HOST + ":0";
             List<String> node = line(home, "node --memory --expect 1 --bind " + anyPort + " --http " + anyPort);
-            if (children.start(node, folder, true).inputReader(StandardCharsets.UTF_8).readLine() == null) {
+            if (children.start(node, folder, true)
+                            .inputReader(StandardCharsets.UTF_8)
+                            .readLine()
+                    == null) {
                 throw new IOException("the node has not started: see " + folder.resolve(Children.LOG));
             }
             time(children, line(home, "kv put key value"), folder);

@@ -35,12 +35,11 @@ public final class EmbeddingRounds {
             List.of("-Xmx256m", "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider");
     private static final String ARCHIVED = ", with an archive";
     private static final String CODE = "io.murmuration.benchmarks.";
-    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final int rounds;
-    private final Duration idle;
+    private final Idle idle;
     private final Home home;
     private final Consumer<String> progress;
     private final FreePorts ports = new FreePorts();
@@ -62,6 +61,9 @@ public final class EmbeddingRounds {
         /** Resident memory of the process in MiB; 0 if the system does not report it. */
         RESIDENT
     }
+
+    /** How long a service is left alone after its first write, and how long it is measured then. */
+    public record Idle(Duration warmUp, Duration measured) {}
 
     /** Starts a service, and before it the processes that it needs. */
     @FunctionalInterface
@@ -86,16 +88,15 @@ public final class EmbeddingRounds {
     /** The command of a member, given the ports of all members and its own folder. */
     @FunctionalInterface
     private interface Member {
-        List<String> command(int number, List<Integer> ports, Path folder);
+        List<String> command(int number, List<Integer> ports, Path folder) throws IOException;
     }
 
     /**
      * Prepares a run.
      *
-     * @param idle how long the use of the processor is measured
      * @param progress receives lines about what is being done
      */
-    public EmbeddingRounds(int rounds, Duration idle, List<String> peers, Home home, Consumer<String> progress) {
+    public EmbeddingRounds(int rounds, Idle idle, List<String> peers, Home home, Consumer<String> progress) {
         this.rounds = rounds;
         this.idle = idle;
         this.home = home;
@@ -113,6 +114,12 @@ public final class EmbeddingRounds {
         if (peers.contains("zookeeper")) {
             alsoWithArchive("Curator", this::curator);
         }
+    }
+
+    /** Leaves out the services whose names lack this text. Returns whether any is left. */
+    public boolean keepOnly(String text) {
+        contenders.keySet().removeIf(name -> !name.contains(text));
+        return !contenders.isEmpty();
     }
 
     private void alsoWithArchive(String name, Embedding plain) {
@@ -177,13 +184,13 @@ public final class EmbeddingRounds {
         note(name, Cost.FIRST_WRITE_CPU, processorMillis(service.process()));
         Map<String, Process> processes = new LinkedHashMap<>(Map.of(name, service.process()));
         started.server().ifPresent(server -> processes.put(name + "'s server", server));
-        LockSupport.parkNanos(SETTLE_NANOS);
+        LockSupport.parkNanos(idle.warmUp().toNanos());
         Map<String, Double> before = new HashMap<>();
         processes.forEach((each, process) -> before.put(each, processorMillis(process)));
-        LockSupport.parkNanos(idle.toNanos());
+        LockSupport.parkNanos(idle.measured().toNanos());
         processes.forEach((each, process) -> {
             double used = processorMillis(process) - before.getOrDefault(each, 0.0);
-            note(each, Cost.IDLE_CPU, 100 * used / idle.toMillis());
+            note(each, Cost.IDLE_CPU, 100 * used / idle.measured().toMillis());
             note(each, Cost.RESIDENT, ResidentMemory.nowKib(process.pid()).orElse(0) / 1024.0);
         });
         List<Long> footprint = service.footprint();
@@ -214,7 +221,7 @@ public final class EmbeddingRounds {
         };
     }
 
-    private List<String> murmuration(int number, List<Integer> ports, Path folder) {
+    private List<String> murmuration(int number, List<Integer> ports, Path folder) throws IOException {
         List<String> options = new ArrayList<>(JVM);
         options.add("-Dmurmuration.membership.name=n" + (number + 1));
         options.add("-Dmurmuration.membership.cluster-name=bench");
@@ -223,7 +230,7 @@ public final class EmbeddingRounds {
         options.add("-Dmurmuration.consensus.expect=" + ports.size());
         options.add("-Dmurmuration.consensus.data-dir=" + folder.resolve("data"));
         options.add("-Dakka.actor.provider=local");
-        return home.ownJvm(options, CODE + "coordination.NodeInService");
+        return home.serviceJvm(options, CODE + "coordination.NodeInService");
     }
 
     private List<String> hazelcast(int number, List<Integer> ports, Path folder) {

@@ -1,10 +1,14 @@
 package io.murmuration.benchmarks.store;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The folders of the benchmarks.
@@ -14,6 +18,10 @@ import java.util.List;
 public record Home(Path benchmarks) {
 
     private static final String SET_BY_RUN = "murmuration.benchmarks";
+
+    /** Libraries of the benchmarks themselves, and of the documents that one of them publishes. */
+    private static final Pattern NOT_IN_SERVICES =
+            Pattern.compile("(bc(pkix|prov|util)|jmh|jopt|commons-math3|picocli|murmuration-config|json-schema|itu)-");
 
     /**
      * Returns the folders that the start script has set.
@@ -40,7 +48,9 @@ public record Home(Path benchmarks) {
 
     /** The program that the launcher has built, and starts. */
     Path program() {
-        return benchmarks.resolve("../agent/target/launcher/app/murmuration.jar").normalize();
+        return benchmarks
+                .resolve("../agent/target/launcher/app/murmuration.jar")
+                .normalize();
     }
 
     boolean hasLauncher() {
@@ -71,11 +81,25 @@ public record Home(Path benchmarks) {
 
     /** The command of a JVM that runs code of this module. */
     List<String> ownJvm(List<String> options, String main) {
-        String classPath =
-                app().resolve("benchmarks.jar") + File.pathSeparator + app().resolve("lib") + File.separator + "*";
+        return ownJvm(options, app().resolve("lib") + File.separator + "*", main);
+    }
+
+    /** The same with only the libraries that a service gets with murmuration-consensus-actors. */
+    List<String> serviceJvm(List<String> options, String main) throws IOException {
+        try (Stream<Path> jars = Files.list(app().resolve("lib"))) {
+            String libraries = jars.filter(jar -> !NOT_IN_SERVICES
+                            .matcher(String.valueOf(jar.getFileName()))
+                            .lookingAt())
+                    .map(Path::toString)
+                    .collect(Collectors.joining(File.pathSeparator));
+            return ownJvm(options, libraries, main);
+        }
+    }
+
+    private List<String> ownJvm(List<String> options, String libraries, String main) {
         List<String> command = new ArrayList<>(List.of(java()));
         command.addAll(options);
-        command.addAll(List.of("-cp", classPath, main));
+        command.addAll(List.of("-cp", app().resolve("benchmarks.jar") + File.pathSeparator + libraries, main));
         return command;
     }
 

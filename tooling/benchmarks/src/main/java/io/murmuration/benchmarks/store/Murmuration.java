@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param settings further settings of the nodes
  * @param isPlain whether they run in a JVM with the options of the peers, not by the launcher
  */
-record Murmuration(Home home, String load, @Nullable Authority authority, String settings, boolean isPlain) implements Contender {
+record Murmuration(Home home, String load, @Nullable Authority authority, String settings, boolean isPlain)
+        implements Contender {
 
     private static final String CLUSTER = "bench";
     private static final int GOSSIP = 1;
@@ -87,7 +88,8 @@ record Murmuration(Home home, String load, @Nullable Authority authority, String
     public List<String> server(Site site, int server) throws IOException {
         List<String> command = new ArrayList<>(
                 isPlain
-                        ? List.of(Home.java(), "-Xmx512m", "-jar", home.program().toString())
+                        ? List.of(
+                                Home.java(), "-Xmx512m", "-jar", home.program().toString())
                         : List.of(home.launcher().toString()));
         command.addAll(List.of("node", "--name", "n" + (server + 1), "--cluster", CLUSTER));
         command.addAll(List.of("--data", site.folder(server).resolve("data").toString()));
