@@ -11,6 +11,7 @@ import io.murmuration.consensus.log.LogRefusedException.Reason;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.Ready.StorageAppend;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -249,6 +250,18 @@ class DamageTest {
         disk.writable = false;
         assertRefused(() -> Logs.open(disk), Reason.READ_ONLY);
         assertThat(disk.operations).isEqualTo(before);
+    }
+
+    @Test
+    void anUnfinishedSegmentCountsAsFreeSpace() throws IOException {
+        Logs.create(disk).close();
+        long half = Logs.SMALL.segmentBytes() / 2;
+        disk.create(SegmentHeader.temporaryName(2), half).close();
+
+        disk.freeBytes = half - 1;
+        assertRefused(() -> Logs.open(disk), Reason.NO_SPACE);
+        disk.freeBytes = half;
+        assertThat(Logs.open(disk).recovery().removed()).containsExactly(SegmentHeader.temporaryName(2));
     }
 
     @Test
