@@ -73,7 +73,7 @@
       with the installed libraries) too, but not `long`.
     -->
     <excludedGroups>long,upgrade,faults,consumers</excludedGroups>
-    <!-- Tests are short: the first compiler suffices. 4 pays with thousands of seeds. -->
+    <!-- Tests are short: the first compiler suffices, if it has room for its code. 4 pays with thousands of seeds. -->
     <test.jvm.tier>1</test.jvm.tier>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <!-- Tests with real nodes wait most of the time: two test classes run at once. -->
@@ -236,7 +236,7 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- Tests start tasks that block with CompletableFuture.runAsync. From Java 25 on these always share the common pool,
                which has a single thread on two processors. -->
-          <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} ${test.jvm.heap} -XX:+UseSerialGC -Xshare:auto -Dakka.logger-startup-timeout=60s -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm.newer}</argLine>
+          <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} -XX:ReservedCodeCacheSize=240m ${test.jvm.heap} -XX:+UseSerialGC -Xshare:auto -Dakka.logger-startup-timeout=60s -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm.newer}</argLine>
           <!-- Tests of a class with real nodes may run at once, as they wait most of the time: @Execution(CONCURRENT). -->
           <properties>
             <configurationParameters>
