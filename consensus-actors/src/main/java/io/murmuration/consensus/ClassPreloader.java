@@ -6,7 +6,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads the classes of a node on a second thread, while the first one reads settings and starts
@@ -46,8 +45,8 @@ final class ClassPreloader {
         try {
             load(ClassPreloader.class.getClassLoader());
         } catch (ClassNotFoundException | LinkageError | RuntimeException e) {
-            // The start loads what it needs by itself, and reports what is missing.
-            LoggerFactory.getLogger(ClassPreloader.class).debug("classes not loaded in advance", e);
+            // The start loads what it needs by itself, and reports what is missing. The class
+            // loader may be closed by now, so that not even a logger could be loaded.
         }
     }
 

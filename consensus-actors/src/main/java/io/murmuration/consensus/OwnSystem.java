@@ -30,6 +30,10 @@ final class OwnSystem {
 
     private static final String EXTENSIONS = "akka.library-extensions";
 
+    /** One key from the {@code reference.conf} of each library that a node needs. */
+    private static final List<String> DEFAULT_KEYS =
+            List.of("akka.actor.guardian-supervisor-strategy", "murmuration.membership", "murmuration.consensus");
+
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{([^}]+)}");
 
     private OwnSystem() {}
@@ -37,6 +41,10 @@ final class OwnSystem {
     /** Returns these settings over the recommended ones of Akka, and the defaults. */
     static Config complete(Config settings) {
         try {
+            if (!DEFAULT_KEYS.stream().allMatch(ConfigFactory.defaultReference()::hasPath)) {
+                throw new IllegalArgumentException("the defaults of Akka or Murmuration are missing: a shaded jar must"
+                        + " append the files reference.conf of all libraries to each other, not keep one of them");
+            }
             return withoutUnused(ConfigFactory.load(settings.withFallback(ConfigFactory.parseString(QUIET))
                     .withFallback(ConfigFactory.parseResources(RECOMMENDED))));
         } catch (ConfigException.UnresolvedSubstitution missing) {

@@ -4,17 +4,25 @@ import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.membership.Groups;
+import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URL;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +118,36 @@ class MurmurationTest {
             assertThat(thread.getContextClassLoader()).isEqualTo(ClassLoader.getPlatformClassLoader());
         } finally {
             thread.setContextClassLoader(before);
+        }
+    }
+
+    @Test
+    void aShadedJarWithTheDefaultsOfOneLibraryIsNamed() {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(new ClassLoader(before) {
+            @Override
+            public Enumeration<URL> getResources(String name) throws IOException {
+                List<URL> all = Collections.list(super.getResources(name));
+                return Collections.enumeration(name.equals("reference.conf") ? all.subList(0, 1) : all);
+            }
+        });
+        try {
+            assertThatThrownBy(() -> Murmuration.start(settings(Map.of())))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("a shaded jar must append");
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    @Test
+    void groupsWithoutRemotingNameTheSettingToRemove() {
+        try (Murmuration node = Murmuration.start(settings(Map.of("akka.actor.provider", "local")))) {
+            ActorRef<String> actor = node.system().systemActorOf(Behaviors.empty(), "member", Props.empty());
+
+            assertThatThrownBy(() -> node.membership().groups().join(Groups.Key.of("a", String.class), actor))
+                    .hasMessageContaining("remove akka.actor.provider = local");
         }
     }
 

@@ -74,8 +74,8 @@ public final class Groups {
                     "only an actor of this node can join a group here: " + ref + ": call join on its own node");
         }
         if (!system.address().hasGlobalScope()) {
-            throw new IllegalStateException("groups need actor references that work on other nodes: set "
-                    + "akka.actor.provider = cluster, or include \"murmuration-artery.conf\"");
+            throw new IllegalStateException("groups need actor references that work on other nodes: remove "
+                    + "akka.actor.provider = local; an actor system of your own includes \"murmuration-artery.conf\"");
         }
         String serialized = ActorRefResolver.get(system).toSerializationFormat(ref);
         int bytes = serialized.getBytes(StandardCharsets.UTF_8).length;

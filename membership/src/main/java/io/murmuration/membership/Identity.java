@@ -25,7 +25,8 @@ record Identity(MembershipSettings settings, Optional<akka.actor.Address> remoti
                 Optional.of(system.address()).filter(akka.actor.Address::hasGlobalScope);
         if (settings.network().transport() == MembershipSettings.Transport.ARTERY && remoting.isEmpty()) {
             throw new IllegalArgumentException(MembershipSettings.ROOT + ".transport = artery: needs Akka's remoting: "
-                    + "include \"murmuration-artery.conf\", or set akka.actor.provider = cluster");
+                    + "remove akka.actor.provider = local; an actor system of your own includes "
+                    + "\"murmuration-artery.conf\"");
         }
         return new Identity(settings, remoting);
     }

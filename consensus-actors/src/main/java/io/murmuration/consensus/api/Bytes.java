@@ -18,7 +18,7 @@ public final class Bytes implements Comparable<Bytes> {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
-    /** Up to this length, a loop compares faster than the JDK's method in code of its first compiler. */
+    /** Up to this length, the first compiler makes a loop faster than the JDK's comparison. */
     private static final int SHORT_BYTES = 16;
 
     private final byte[] bytes;

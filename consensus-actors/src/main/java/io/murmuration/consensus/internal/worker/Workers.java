@@ -339,7 +339,8 @@ public final class Workers {
         boolean reachable = path.contains("@") || entry.node().equals(node());
         if (!reachable) {
             LOG.warn(
-                    "worker cannot be reached: node={} reason=no Akka remoting there: include murmuration-artery.conf",
+                    "worker cannot be reached: node={} reason=no Akka remoting there: remove akka.actor.provider"
+                            + " = local; an actor system of your own includes murmuration-artery.conf",
                     entry.node());
         }
         return reachable

@@ -40,7 +40,7 @@ final class LayerRules {
             Map.entry("membership", List.of("security", "failuredetector", "gossip")),
             Map.entry("consensus", List.of("security", "failuredetector", "gossip", "membership")),
             Map.entry("config", List.of("security", "membership", "consensus")),
-            Map.entry("services", List.of("membership", "consensus")),
+            Map.entry("services", List.of("security", "membership", "consensus")),
             Map.entry("management", LIBRARIES),
             Map.entry("lease", List.of("membership", "consensus")),
             Map.entry("fencing", List.of()),
