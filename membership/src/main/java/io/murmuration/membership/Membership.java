@@ -40,12 +40,16 @@ public final class Membership implements Extension {
     private final MembershipSettings settings;
     private final MembershipNode node;
     private final Groups groups;
+    private final SharedState shared;
+    private final Clocks clocks;
 
     private Membership(ActorSystem<?> system, MembershipSettings settings, MembershipNode node) {
         this.system = system;
         this.settings = settings;
         this.node = node;
         this.groups = new Groups(system, node.groups());
+        this.shared = new SharedState(node.channels());
+        this.clocks = new Clocks(node.channels());
     }
 
     /**
@@ -222,6 +226,20 @@ public final class Membership implements Extension {
     /** Returns the groups, through which actors on different nodes find each other. */
     public Groups groups() {
         return groups;
+    }
+
+    /** Returns the counters, registers, sets and maps that members share without agreement. */
+    public SharedState shared() {
+        return shared;
+    }
+
+    /** Returns the clocks of the members, and the latencies between them. */
+    public Clocks clocks() {
+        return clocks;
+    }
+
+    Channels channels() {
+        return node.channels();
     }
 
     private CompletionStage<MembershipView> joined(

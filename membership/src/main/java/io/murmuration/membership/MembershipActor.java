@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.pattern.StatusReply;
+import io.murmuration.gossip.channel.Peer;
 import io.murmuration.gossip.random.SeededRandom;
 import io.murmuration.membership.MembershipCommand.GetDetails;
 import io.murmuration.membership.MembershipCommand.GetStats;
@@ -36,6 +37,7 @@ import io.murmuration.membership.swim.RefuseReason;
 import io.murmuration.membership.swim.Rumour;
 import io.murmuration.membership.swim.Self;
 import io.murmuration.membership.swim.Swim;
+import io.murmuration.membership.swim.SwimMessage;
 import io.murmuration.membership.transport.Transport;
 import io.murmuration.membership.transport.TransportCounters;
 import io.murmuration.membership.transport.TransportEvent;
@@ -60,7 +62,15 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     /** The messages that the actor accepts. */
     sealed interface Command
-            permits MembershipCommand, FollowGroups, EnterGroup, ExitGroup, FromTransport, Found, Counted, Wake {}
+            permits MembershipCommand,
+                    FollowGroups,
+                    EnterGroup,
+                    ExitGroup,
+                    SendData,
+                    FromTransport,
+                    Found,
+                    Counted,
+                    Wake {}
 
     /** Sends all group entries and their changes to {@code follower}. */
     record FollowGroups(ActorRef<GroupsActor.Command> follower) implements Command {}
@@ -70,6 +80,9 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     /** Removes the entry that was published with that handle. */
     record ExitGroup(long handle) implements Command {}
+
+    /** Sends a message of a channel. */
+    record SendData(List<Peer> to, SwimMessage.Data data) implements Command {}
 
     record FromTransport(TransportEvent event) implements Command {}
 
@@ -92,7 +105,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
             PublishedView published,
             ActorRef<SubscriptionsActor.Command> subscriptions,
             ContactPoints contactPoints,
-            Transport transport) {}
+            Transport transport,
+            Channels channels) {}
 
     private enum Stage {
         IDLE,
@@ -162,6 +176,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         return newReceiveBuilder()
                 .onMessage(FromTransport.class, message -> onTransport(message.event()))
                 .onMessageEquals(Wake.TICK, () -> with((running, now) -> running.tick(now, effects)))
+                .onMessage(SendData.class, this::onSendData)
                 .onMessageEquals(Wake.DISCOVER, this::onDiscover)
                 .onMessageEquals(Wake.REBIND, this::onRebind)
                 .onMessage(Found.class, this::onFound)
@@ -229,6 +244,10 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     private Behavior<Command> onTransport(TransportEvent event) {
         if (event instanceof TransportEvent.Received received) {
+            if (received.packet().message() instanceof SwimMessage.Data data) {
+                onData(received.packet().header(), data);
+                return this;
+            }
             return with((running, now) -> running.receive(received.from(), received.packet(), now, effects));
         } else if (event instanceof TransportEvent.Unreadable unreadable) {
             return with((running, now) ->
@@ -237,6 +256,21 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
             onBound(bound.local());
         } else if (event instanceof TransportEvent.BindFailed failed) {
             onBindFailed(failed.reason());
+        }
+        return this;
+    }
+
+    private void onData(Packet.Header header, SwimMessage.Data data) {
+        if (core != null && core.isOfMember(header)) {
+            parts.channels().arrived(header.sender(), data);
+        }
+    }
+
+    private Behavior<Command> onSendData(SendData send) {
+        for (Peer peer : send.to()) {
+            if (core != null) {
+                core.address(new NodeId(peer.name(), peer.uid()), send.data(), transport::send);
+            }
         }
         return this;
     }

@@ -18,7 +18,8 @@ record MembershipNode(
         ActorRef<MembershipCommand> manager,
         ActorRef<SubscriptionsActor.Command> subscriptionsActor,
         ActorRef<GroupsActor.Command> groups,
-        ActorRef<WatchActor.Command> watch) {
+        ActorRef<WatchActor.Command> watch,
+        Channels channels) {
 
     static final String WATCH_NAME = "murmuration-watch";
 
@@ -41,20 +42,23 @@ record MembershipNode(
         PublishedView published = new PublishedView(identity);
         ActorRef<SubscriptionsActor.Command> subscriptions =
                 system.systemActorOf(SubscriptionsActor.create(published), "murmuration-subscriptions", Props.empty());
+        Channels channels = new Channels(system, published);
         MembershipActor.Parts parts = new MembershipActor.Parts(
                 identity,
                 published,
                 subscriptions,
                 contactPoints,
-                Surroundings.of(system).transport().apply(settings.network()));
+                Surroundings.of(system).transport().apply(settings.network()),
+                channels);
         ActorRef<MembershipActor.Command> membership =
                 system.systemActorOf(manager.apply(parts), "murmuration-membership", Props.empty());
+        channels.sendThrough(membership);
         ActorRef<GroupsActor.Command> groups =
                 system.systemActorOf(GroupsActor.create(membership), "murmuration-groups", Props.empty());
         ActorRef<WatchActor.Command> watch =
                 system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, Props.empty());
         leaveOnShutdown(system, settings, membership.narrow());
-        return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch);
+        return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels);
     }
 
     private static void leaveOnShutdown(

@@ -10,6 +10,7 @@ final class PublishedView {
 
     private volatile MembershipView view;
     private volatile @Nullable NodeId self;
+    private volatile Runnable onChange = () -> {};
 
     /** Creates a view without members. */
     PublishedView(Identity identity) {
@@ -38,6 +39,12 @@ final class PublishedView {
     /** Called by the subscriptions actor, after it has informed the subscribers. */
     void view(MembershipView changed) {
         view = changed;
+        onChange.run();
+    }
+
+    /** Sets what is called after each change of the view. */
+    void onChange(Runnable action) {
+        onChange = action;
     }
 
     /** Called by the actor that owns the protocol. */

@@ -56,7 +56,8 @@ class RenewedUidTest {
                 published,
                 subscriptions,
                 ContactPoints.of(List.of()),
-                new InMemoryTransport(network, address(port)));
+                new InMemoryTransport(network, address(port)),
+                new Channels(kit.system(), published));
         return new Node(published, subscriptions, kit.spawn(MembershipActor.create(settings, parts, System::nanoTime)));
     }
 

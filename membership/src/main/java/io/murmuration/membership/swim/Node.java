@@ -178,7 +178,11 @@ final class Node {
             Versions understood,
             Packet.@Nullable Accusation accusation,
             SwimMessage message) {
-        Packet.Header header = new Packet.Header(
+        effects().send(to, new Packet(header(targetUid, understood, accusation), message));
+    }
+
+    Packet.Header header(long targetUid, Versions understood, Packet.@Nullable Accusation accusation) {
+        return new Packet.Header(
                 versions().nearest(understood.nearest(writeVersion)),
                 attributes.oldestVersion(),
                 attributes.newestVersion(),
@@ -189,6 +193,5 @@ final class Node {
                 isolated,
                 targetUid,
                 accusation);
-        effects().send(to, new Packet(header, message));
     }
 }

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -370,6 +371,25 @@ public final class Swim {
             memberUpdates.rounds().sendToAll();
             tickParts();
         }
+    }
+
+    /** Passes {@code data} to {@code out} as a packet, if {@code to} is a live member. Changes nothing. */
+    public void address(NodeId to, SwimMessage.Data data, BiConsumer<Address, Packet> out) {
+        Entry entry = table.find(to);
+        if (entry != null && entry.isLive() && joining.stage() != Joining.Stage.OVER) {
+            Packet.Header header = node.header(to.uid(), Versions.of(entry.attributes()), null);
+            out.accept(entry.address(), new Packet(header, data));
+        }
+    }
+
+    /** Returns whether a live member has sent a packet with this header to this process. */
+    public boolean isOfMember(Packet.Header header) {
+        Entry sender = table.find(header.sender());
+        return header.cluster() == node.cluster
+                && header.targetUid() == node.id.uid()
+                && sender != null
+                && sender != table.self()
+                && sender.isLive();
     }
 
     /** Returns this node's identity. */

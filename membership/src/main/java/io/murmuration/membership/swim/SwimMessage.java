@@ -1,6 +1,7 @@
 package io.murmuration.membership.swim;
 
 import io.murmuration.membership.member.NodeId;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -151,4 +152,12 @@ public sealed interface SwimMessage {
 
     /** Acknowledges {@link Leave}. */
     record LeaveAck(long seq) implements SwimMessage {}
+
+    /**
+     * A message of a channel, such as topics. It is no input of {@link Swim}.
+     *
+     * @param channel number of the channel, up to 255
+     * @param body the message; whoever reads it takes a duplicate
+     */
+    record Data(int channel, ByteBuffer body) implements SwimMessage {}
 }

@@ -3,7 +3,9 @@ package io.murmuration.membership.wire;
 import io.murmuration.membership.swim.MemberRecord;
 import io.murmuration.membership.swim.Rumour;
 import io.murmuration.membership.swim.SwimMessage;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,7 @@ class MessageCodec {
     static final int SYNC_ACK = 15;
     static final int LEAVE = 16;
     static final int LEAVE_ACK = 17;
+    static final int DATA = 18;
 
     private static final int BUCKETS = 64;
     private static final int MAX_DETAIL_BYTES = 255;
@@ -53,6 +56,11 @@ class MessageCodec {
         } else if (message instanceof SwimMessage.Gossip gossip) {
             int start = begin(GOSSIP, out);
             RumourCodec.write(gossip.news(), out);
+            out.end(start);
+        } else if (message instanceof SwimMessage.Data data) {
+            int start = begin(DATA, out);
+            out.u1(data.channel());
+            out.bytes(data.body());
             out.end(start);
         } else if (!writeSuspicion(message, out) && !writeJoinOrLeave(message, out)) {
             writeSync(message, out);
@@ -86,10 +94,18 @@ class MessageCodec {
             case SYNC_ACK -> new SwimMessage.SyncAck(in.varint(), in.smallCount(), in.flag());
             case LEAVE -> new SwimMessage.Leave(in.varint(), rumours.readRecord(in));
             case LEAVE_ACK -> new SwimMessage.LeaveAck(in.varint());
+            case DATA -> readData(in);
             default -> null;
         };
         in.close(outer);
         return message;
+    }
+
+    private static SwimMessage readData(PacketReader in) {
+        int channel = in.u1();
+        int length = in.smallCount();
+        int at = in.take(length);
+        return new SwimMessage.Data(channel, ByteBuffer.wrap(Arrays.copyOfRange(in.bytes(), at, at + length)));
     }
 
     private static int begin(int type, PacketWriter out) {

@@ -84,6 +84,16 @@ final class PacketWriter {
         size += number;
     }
 
+    /** Writes the remaining bytes of {@code value}, with their length in front. */
+    void bytes(ByteBuffer value) {
+        int length = value.remaining();
+        varint(length);
+        if (size + length <= bytes.length) {
+            value.get(value.position(), bytes, size, length);
+        }
+        size += length;
+    }
+
     /** Writes a text of visible ASCII that is at most 255 characters long. */
     void name(String name) {
         u1(name.length());

@@ -43,7 +43,8 @@ final class RandomPackets {
             () -> new SwimMessage.SyncPage(any(), upTo(Integer.MAX_VALUE - 1), chance(), chance(), any(), updates()),
             () -> new SwimMessage.SyncAck(any(), upTo(Integer.MAX_VALUE - 1), chance()),
             () -> new SwimMessage.Leave(any(), member()),
-            () -> new SwimMessage.LeaveAck(any()));
+            () -> new SwimMessage.LeaveAck(any()),
+            () -> new SwimMessage.Data(upTo(255), StandardCharsets.UTF_8.encode(text(1_200))));
 
     RandomPackets(long seed) {
         random = new SplittableRandom(seed);

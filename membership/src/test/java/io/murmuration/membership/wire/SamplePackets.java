@@ -11,6 +11,7 @@ import io.murmuration.membership.swim.Packet;
 import io.murmuration.membership.swim.RefuseReason;
 import io.murmuration.membership.swim.Rumour;
 import io.murmuration.membership.swim.SwimMessage;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,6 +77,7 @@ final class SamplePackets {
                 new SwimMessage.SyncPage(9, 2, true, false, -3, updates()),
                 new SwimMessage.SyncAck(9, 2, true),
                 new SwimMessage.Leave(12, self),
-                new SwimMessage.LeaveAck(12));
+                new SwimMessage.LeaveAck(12),
+                new SwimMessage.Data(2, ByteBuffer.wrap(new byte[] {1, 2, 3})));
     }
 }
