@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster membership of this node: join, leave, and the view of all members. There is one for
@@ -42,6 +43,7 @@ public final class Membership implements Extension {
     private final Groups groups;
     private final SharedState shared;
     private final Clocks clocks;
+    private volatile @Nullable LocalTopics topics;
 
     private Membership(ActorSystem<?> system, MembershipSettings settings, MembershipNode node) {
         this.system = system;
@@ -226,6 +228,31 @@ public final class Membership implements Extension {
     /** Returns the groups, through which actors on different nodes find each other. */
     public Groups groups() {
         return groups;
+    }
+
+    /**
+     * Returns a topic, for messages and queries to the members. Topics need not be created or
+     * closed. From the first call on, this node takes part in them.
+     *
+     * @throws IllegalArgumentException unless the name is 1 to 128 visible ASCII characters
+     */
+    public Topic topic(String name) {
+        return new Topic(topics(), name, new TopicAudience(Tags.none()));
+    }
+
+    /** Returns the counters of all topics; zeros if this node has used none. */
+    public Topic.Stats topicStats() {
+        LocalTopics started = topics;
+        return started == null ? new Topic.Stats(0, 0, 0, 0, 0, 0, 0) : started.stats();
+    }
+
+    private synchronized LocalTopics topics() {
+        LocalTopics started = topics;
+        if (started == null) {
+            started = new LocalTopics(node.channels(), node.published(), settings.tags());
+            topics = started;
+        }
+        return started;
     }
 
     /** Returns the counters, registers, sets and maps that members share without agreement. */

@@ -1,0 +1,210 @@
+package io.murmuration.gossip.topic;
+
+import io.murmuration.gossip.channel.Channel;
+import io.murmuration.gossip.channel.Peer;
+import io.murmuration.gossip.view.LamportClock;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/**
+ * The topics and queries of one node. A sender sends directly to each receiver. A receiver gets the
+ * notes of a sender at most once and in order, and is told of a gap before the next note.
+ */
+public final class Topics implements Channel {
+
+    /** Takes what arrives. It does not call the channel. */
+    public interface Receiver {
+
+        /** A message, or a query that waits for {@link Topics#respond}. */
+        void note(Peer from, Note note);
+
+        /** Notes of {@code from} may be missing, of any topic. */
+        void gap(Peer from);
+
+        /** A member has come or gone. */
+        void membersChanged();
+    }
+
+    /**
+     * The receivers of a note.
+     *
+     * @param others other members, sorted
+     * @param self whether this node is one
+     */
+    public record Audience(List<Peer> others, boolean self) {}
+
+    /**
+     * What has happened since the start.
+     *
+     * @param sent notes that were accepted
+     * @param refused notes that were not, since the queue was full
+     * @param received notes that were delivered, also those of this node
+     * @param gaps gaps that were reported
+     * @param packets packets that were sent, without requests for missing ones
+     * @param resent packets that were sent again
+     */
+    public record Counts(long sent, long refused, long received, long gaps, long packets, long resent) {}
+
+    private final Receiver receiver;
+    private final Outbox outbox;
+    private final Inbox inbox;
+    private final Queries queries = new Queries();
+    private final LamportClock clock = new LamportClock();
+    private Peer self;
+    private Audience everybody = new Audience(List.of(), true);
+    private long sent;
+    private long refused;
+    private long received;
+    private long gaps;
+
+    /** @param self this process, until {@link #members} names it */
+    public Topics(Peer self, Sender sender, Receiver receiver) {
+        this.self = self;
+        this.receiver = receiver;
+        this.outbox = new Outbox(sender);
+        this.inbox = new Inbox(sender, this::deliver, from -> {
+            gaps++;
+            receiver.gap(from);
+        });
+    }
+
+    /** Returns all members. */
+    public Audience everybody() {
+        return everybody;
+    }
+
+    /**
+     * Publishes a message. Returns false, and sends it to nobody, if the queue is full.
+     *
+     * @throws IllegalArgumentException if the name or the size is beyond the limits of {@link Note}
+     */
+    public boolean publish(String topic, ByteBuffer body, Audience to, long nowNanos) {
+        Note note = new Note(Note.Kind.MESSAGE, topic, clock.time() + 1, body);
+        if (!send(note, to.others(), nowNanos)) {
+            return false;
+        }
+        clock.tick();
+        if (to.self()) {
+            deliver(self, note);
+        }
+        return true;
+    }
+
+    /**
+     * Sends a query. Returns false if the queue is full or too many queries are open.
+     *
+     * @param done gets a response for each member that was asked, by name: {@code NO_ANSWER} if it
+     *     was silent. It does not call the channel
+     */
+    public boolean query(Question question, Audience to, Consumer<SortedMap<String, Note>> done, long nowNanos) {
+        Note note = new Note(Note.Kind.QUERY, question.topic(), clock.time() + 1, question.body());
+        if (queries.isFull()) {
+            refused++;
+            return false;
+        } else if (!send(note, to.others(), nowNanos)) {
+            return false;
+        }
+        List<Peer> asked = new ArrayList<>(to.others());
+        if (to.self()) {
+            asked.add(self);
+        }
+        queries.open(clock.tick(), asked, nowNanos + question.timeoutNanos(), done);
+        if (to.self()) {
+            deliver(self, note);
+        }
+        return true;
+    }
+
+    /** What a query asks, and how long it waits. */
+    public record Question(String topic, ByteBuffer body, long timeoutNanos) {}
+
+    /** Sends the response to a query of {@code asker}. It is dropped if the queue is full. */
+    public void respond(Peer asker, Note response, long nowNanos) {
+        if (asker.equals(self)) {
+            sent++;
+            deliver(self, response);
+        } else {
+            send(response, List.of(asker), nowNanos);
+        }
+    }
+
+    /** Makes all other members see a gap, in place of a message that was refused. */
+    public void announceGap(long nowNanos) {
+        outbox.gap(nowNanos);
+    }
+
+    /** Returns the counters. */
+    public Counts counts() {
+        return new Counts(sent, refused, received, gaps, outbox.packets(), outbox.resent());
+    }
+
+    @Override
+    public void members(Peer self, List<Peer> others, long nowNanos) {
+        if (!self.equals(this.self)) {
+            // To the others this is a new sender, whose earlier packets they must not ask for.
+            outbox.members(List.of(), nowNanos);
+        } else if (others.equals(everybody.others())) {
+            return;
+        }
+        this.self = self;
+        everybody = new Audience(List.copyOf(others), true);
+        outbox.members(everybody.others(), nowNanos);
+        inbox.members(everybody.others());
+        receiver.membersChanged();
+    }
+
+    @Override
+    public void receive(Peer from, ByteBuffer message, long nowNanos) {
+        byte type = message.get();
+        long number = message.getLong();
+        switch (type) {
+            case Packets.NOTES -> receiveNotes(from, number, message, nowNanos);
+            case Packets.LAST -> inbox.last(from, number, nowNanos);
+            case Packets.RESEND -> outbox.resend(from, number, nowNanos);
+            case Packets.GONE -> inbox.gone(from, number, nowNanos);
+            default -> throw new IllegalArgumentException("unknown type of packet: " + type);
+        }
+    }
+
+    @Override
+    public void tick(long nowNanos) {
+        outbox.tick(nowNanos);
+        inbox.tick(nowNanos);
+        queries.tick(nowNanos);
+    }
+
+    @Override
+    public long untilTickNanos(long nowNanos) {
+        long packets = Math.min(outbox.untilTickNanos(nowNanos), inbox.untilTickNanos(nowNanos));
+        return Math.min(packets, queries.untilTickNanos(nowNanos));
+    }
+
+    private void receiveNotes(Peer from, long number, ByteBuffer message, long nowNanos) {
+        long previous = message.getLong();
+        if (previous < 0 || previous >= number) {
+            throw new IllegalArgumentException("packet " + number + " cannot follow packet " + previous);
+        }
+        List<Note> notes = Note.readAll(message);
+        clock.witness(notes.stream().mapToLong(Note::time).max().orElse(0));
+        inbox.notes(from, number, previous, notes, nowNanos);
+    }
+
+    private boolean send(Note note, List<Peer> to, long nowNanos) {
+        boolean accepted = outbox.add(note, to, nowNanos);
+        sent += accepted ? 1 : 0;
+        refused += accepted ? 0 : 1;
+        return accepted;
+    }
+
+    private void deliver(Peer from, Note note) {
+        received++;
+        if (note.kind() == Note.Kind.MESSAGE || note.kind() == Note.Kind.QUERY) {
+            receiver.note(from, note);
+        } else {
+            queries.response(from, note);
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.murmuration.membership;
+
+import akka.actor.typed.DispatcherSelector;
+import io.murmuration.gossip.channel.Peer;
+import io.murmuration.gossip.topic.Note;
+import io.murmuration.gossip.topic.Topics;
+import io.murmuration.membership.member.NodeId;
+import io.murmuration.membership.member.Tags;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * Connects the channel of topics with the listeners and handlers of this node. The channel calls it
+ * under its lock, so it only queues what arrives. Thread-safe.
+ */
+final class LocalTopics implements Topics.Receiver {
+
+    private static final int MAX_WAITING_QUERIES = 1_024;
+
+    /** So many characters of an error fit into a response. */
+    private static final int MAX_ERROR_LENGTH = Note.MAX_BYTES / 3;
+
+    private final Channels channels;
+    private final Tags configured;
+    private final Executor dispatcher;
+    private final Executor blocking;
+    private final Map<String, List<TopicSubscriber>> subscribers = new ConcurrentHashMap<>();
+    private final Map<String, TopicSubscriber> handlers = new ConcurrentHashMap<>();
+    private final Set<CompletableFuture<Topic.Answers>> queries = ConcurrentHashMap.newKeySet();
+    private final AtomicLong dropped = new AtomicLong();
+    private final CompletableFuture<RunningChannel<Topics>> channel = new CompletableFuture<>();
+    private volatile boolean ended;
+
+    /** @param configured the tags of this node before it has joined */
+    LocalTopics(Channels channels, PublishedView published, Tags configured) {
+        this.channels = channels;
+        this.configured = configured;
+        this.dispatcher = channels.system().executionContext();
+        this.blocking = channels.system().dispatchers().lookup(DispatcherSelector.blocking());
+        Peer self = published.hasSelf() ? peer(published.self()) : new Peer("local", 1);
+        channel.complete(channels.start(Channels.Kind.TOPICS, sender -> new Topics(self, sender, this)));
+        channels.system().getWhenTerminated().thenRun(() -> {
+            ended = true;
+            queries.forEach(LocalTopics::failAtEnd);
+        });
+    }
+
+    boolean publish(String topic, ByteBuffer body, TopicAudience to) {
+        return channel.join().call((topics, now) -> topics.publish(topic, body, select(topics, to), now));
+    }
+
+    CompletionStage<Topic.Answers> query(String topic, ByteBuffer body, TopicAudience to, Duration timeout) {
+        CompletableFuture<Topic.Answers> result = new CompletableFuture<>();
+        Topics.Question question = new Topics.Question(topic, body, timeout.toNanos());
+        boolean accepted = channel.join()
+                .call((topics, now) -> topics.query(
+                        question,
+                        select(topics, to),
+                        responses -> dispatcher.execute(() -> result.complete(answers(responses))),
+                        now));
+        queries.add(result);
+        if (ended) {
+            failAtEnd(result);
+        } else if (!accepted) {
+            result.completeExceptionally(new IllegalStateException("topic '" + topic + "': the send queue of this "
+                    + "node is full, or too many queries are open: try again in a moment"));
+        }
+        return result.whenComplete((answers, failure) -> queries.remove(result)).minimalCompletionStage();
+    }
+
+    Membership.Listening subscribe(String topic, Topic.Listener listener, Executor executor) {
+        TopicSubscriber subscriber = new TopicSubscriber(topic, listener, blocking, executor);
+        subscribers.merge(
+                topic,
+                List.of(subscriber),
+                (before, added) ->
+                        Stream.concat(before.stream(), added.stream()).toList());
+        return () -> {
+            subscriber.close();
+            subscribers.computeIfPresent(topic, (name, before) -> {
+                List<TopicSubscriber> rest = new ArrayList<>(before);
+                rest.remove(subscriber);
+                return rest.isEmpty() ? null : rest;
+            });
+        };
+    }
+
+    Membership.Listening answer(String topic, Topic.Handler handler) {
+        TopicSubscriber queue = new TopicSubscriber(
+                topic, query -> respond(peer(query.sender()), response(handler, query)), blocking, Runnable::run);
+        if (handlers.putIfAbsent(topic, queue) != null) {
+            throw new IllegalStateException("topic '" + topic + "' has a handler on this node already: close it first");
+        }
+        return () -> {
+            handlers.remove(topic, queue);
+            queue.close();
+        };
+    }
+
+    Topic.Stats stats() {
+        Topics.Counts counts = channel.join().call((topics, now) -> topics.counts());
+        return new Topic.Stats(
+                counts.sent(),
+                counts.refused(),
+                counts.received(),
+                counts.gaps(),
+                dropped.get() + channel.join().dropped(),
+                counts.packets(),
+                counts.resent());
+    }
+
+    @Override
+    public void note(Peer from, Note note) {
+        Topic.Message message = new Topic.Message(id(from), note);
+        if (note.kind() == Note.Kind.MESSAGE) {
+            for (TopicSubscriber subscriber : subscribers.getOrDefault(note.topic(), List.of())) {
+                if (!subscriber.offer(message)) {
+                    dropped.incrementAndGet();
+                }
+            }
+            return;
+        }
+        TopicSubscriber handler = handlers.get(note.topic());
+        if (handler == null) {
+            dispatcher.execute(() -> respond(from, response(Note.Kind.NO_ANSWER, message, new byte[0])));
+        } else if (handler.waiting() >= MAX_WAITING_QUERIES || !handler.offer(message)) {
+            dropped.incrementAndGet();
+            dispatcher.execute(() -> respond(from, error(message, "too many queries wait for the handler")));
+        }
+    }
+
+    @Override
+    public void gap(Peer from) {
+        subscribers.values().forEach(ofTopic -> ofTopic.forEach(subscriber -> subscriber.gap(id(from))));
+    }
+
+    @Override
+    public void membersChanged() {}
+
+    private Topics.Audience select(Topics topics, TopicAudience audience) {
+        return audience.select(topics, channels.view(), configured);
+    }
+
+    private void respond(Peer asker, Note response) {
+        channel.join().call((topics, now) -> {
+            topics.respond(asker, response, now);
+            return true;
+        });
+    }
+
+    private static Note response(Topic.Handler handler, Topic.Message query) {
+        try {
+            byte[] answer = handler.answer(query);
+            return answer == null
+                    ? response(Note.Kind.NO_ANSWER, query, new byte[0])
+                    : response(Note.Kind.ANSWER, query, answer.clone());
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+            return error(query, e.getMessage() == null ? e.getClass().getName() : e.getMessage());
+        }
+    }
+
+    private static Note error(Topic.Message query, String text) {
+        String shortened = text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
+        return response(Note.Kind.ERROR, query, shortened.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Note response(Note.Kind kind, Topic.Message query, byte[] body) {
+        return new Note(kind, "", query.time(), ByteBuffer.wrap(body));
+    }
+
+    private static Topic.Answers answers(SortedMap<String, Note> responses) {
+        SortedMap<String, byte[]> answers = new TreeMap<>();
+        SortedMap<String, String> errors = new TreeMap<>();
+        List<String> silent = new ArrayList<>();
+        responses.forEach((name, response) -> {
+            switch (response.kind()) {
+                case ANSWER -> answers.put(name, response.bytes());
+                case ERROR -> errors.put(name, new String(response.bytes(), StandardCharsets.UTF_8));
+                default -> silent.add(name);
+            }
+        });
+        return new Topic.Answers(
+                Collections.unmodifiableSortedMap(answers),
+                Collections.unmodifiableSortedMap(errors),
+                List.copyOf(silent));
+    }
+
+    private static void failAtEnd(CompletableFuture<Topic.Answers> query) {
+        query.completeExceptionally(new IllegalStateException("the actor system has ended"));
+    }
+
+    private static Peer peer(NodeId id) {
+        return new Peer(id.name(), id.uid());
+    }
+
+    private static NodeId id(Peer peer) {
+        return new NodeId(peer.name(), peer.uid());
+    }
+}

@@ -1,0 +1,141 @@
+package io.murmuration.membership;
+
+import io.murmuration.membership.member.NodeId;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A listener with its bounded queue. No method calls the listener or its executor itself. Thread-safe. */
+final class TopicSubscriber {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Topic.class);
+
+    /** What a waiting call takes beside the bytes of its message. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    private static final int MAX_BYTES = 16 << 20;
+
+    /** So many calls share a task, which then lets others have its thread. */
+    private static final int CALLS_OF_TASK = 1_024;
+
+    /** A message, or a gap if there is none. */
+    private record Call(NodeId sender, Topic.@Nullable Message message) {
+        int bytes() {
+            return OVERHEAD_BYTES + (message == null ? 0 : message.size());
+        }
+    }
+
+    private final String topic;
+    private final Topic.Listener listener;
+    private final Executor dispatcher;
+    private final Executor executor;
+    private final ArrayDeque<Call> calls = new ArrayDeque<>();
+
+    /** Senders whose last waiting call is a gap. */
+    private final Set<NodeId> gaps = new HashSet<>();
+
+    private int bytes;
+    private boolean running;
+    private boolean closed;
+
+    /** @param dispatcher hands tasks to {@code executor}, which may run them at once */
+    TopicSubscriber(String topic, Topic.Listener listener, Executor dispatcher, Executor executor) {
+        this.topic = topic;
+        this.listener = listener;
+        this.dispatcher = dispatcher;
+        this.executor = executor;
+    }
+
+    /** Queues a message. Returns false if it has queued a gap in its place. */
+    synchronized boolean offer(Topic.Message message) {
+        if (bytes >= MAX_BYTES) {
+            gap(message.sender());
+            return false;
+        }
+        gaps.remove(message.sender());
+        add(new Call(message.sender(), message));
+        return true;
+    }
+
+    synchronized void gap(NodeId sender) {
+        if (gaps.add(sender)) {
+            add(new Call(sender, null));
+        }
+    }
+
+    synchronized int waiting() {
+        return calls.size();
+    }
+
+    synchronized void close() {
+        closed = true;
+        calls.clear();
+    }
+
+    private void add(Call call) {
+        if (!closed) {
+            calls.add(call);
+            bytes += call.bytes();
+            schedule();
+        }
+    }
+
+    private synchronized void schedule() {
+        if (!running && !calls.isEmpty()) {
+            running = true;
+            dispatcher.execute(this::handOver);
+        }
+    }
+
+    private void handOver() {
+        try {
+            executor.execute(this::run);
+        } catch (RuntimeException refused) {
+            LOG.warn("listener's executor refuses tasks, tried again with the next message: topic={}", topic, refused);
+            stopped();
+        }
+    }
+
+    private void run() {
+        try {
+            Call call;
+            for (int i = 0; i < CALLS_OF_TASK && (call = next()) != null; i++) {
+                call(call);
+            }
+        } finally {
+            stopped();
+            schedule();
+        }
+    }
+
+    private void call(Call call) {
+        try {
+            if (call.message() == null) {
+                listener.onGap(call.sender());
+            } else {
+                listener.onMessage(call.message());
+            }
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+            LOG.error("listener failed: topic={} sender={}", topic, call.sender(), e);
+        }
+    }
+
+    private synchronized @Nullable Call next() {
+        Call call = calls.poll();
+        if (call != null) {
+            bytes -= call.bytes();
+            if (call.message() == null) {
+                gaps.remove(call.sender());
+            }
+        }
+        return call;
+    }
+
+    private synchronized void stopped() {
+        running = false;
+    }
+}

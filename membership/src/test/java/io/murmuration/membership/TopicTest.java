@@ -1,0 +1,181 @@
+package io.murmuration.membership;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.murmuration.membership.member.NodeId;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class TopicTest {
+
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    private static TestNode a;
+    private static TestNode b;
+    private static TestNode c;
+
+    private static final class Heard implements Topic.Listener {
+
+        final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+
+        static Heard on(TestNode node, String topic) {
+            Heard heard = new Heard();
+            node.membership.topic(topic).subscribe(heard);
+            return heard;
+        }
+
+        @Override
+        public void onMessage(Topic.Message message) {
+            calls.add(message.sender().name() + ": " + message.text().trim());
+        }
+
+        @Override
+        public void onGap(NodeId sender) {
+            calls.add("gap of " + sender.name());
+        }
+
+        String next() throws InterruptedException {
+            return calls.poll(30, TimeUnit.SECONDS);
+        }
+    }
+
+    @BeforeAll
+    static void start() {
+        a = TestNode.start("a", "").joined();
+        b = TestNode.start("b", "murmuration.membership.tags.role = web").joined(a);
+        c = TestNode.start("c", "").joined(a);
+        for (TestNode node : new TestNode[] {a, b, c}) {
+            node.awaitLive("a", "b", "c");
+            node.membership.topic("first");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        a.close();
+        b.close();
+        c.close();
+    }
+
+    @Test
+    void allMembersGetTheMessagesOfALoopInOrder() throws InterruptedException {
+        Heard[] all = {Heard.on(a, "loop"), Heard.on(b, "loop"), Heard.on(c, "loop")};
+
+        for (int i = 0; i < 5_000; i++) {
+            a.membership.topic("loop").publish("price " + i);
+        }
+
+        for (Heard heard : all) {
+            for (int i = 0; i < 5_000; i++) {
+                assertThat(heard.next()).isEqualTo("a: price " + i);
+            }
+        }
+    }
+
+    @Test
+    void membersWithoutTheTagGetNeitherTheMessageNorAGap() throws InterruptedException {
+        Heard own = Heard.on(a, "tags");
+        Heard web = Heard.on(b, "tags");
+        Heard other = Heard.on(c, "tags");
+
+        a.membership.topic("tags").tagged("role", "web").publish("web");
+        a.membership.topic("tags").publish("all");
+
+        assertThat(web.next()).isEqualTo("a: web");
+        assertThat(web.next()).isEqualTo("a: all");
+        assertThat(other.next()).isEqualTo("a: all");
+        assertThat(own.next()).isEqualTo("a: all");
+    }
+
+    @Test
+    void aQueryEndsWhenAllHaveAnsweredFailedOrHaveNoHandler() {
+        a.membership.topic("load").answer(query -> (query.text() + " is 3").getBytes(UTF_8));
+        b.membership.topic("load").answer(query -> {
+            throw new IllegalStateException("€".repeat(2_000));
+        });
+
+        Topic.Answers answers = TestNode.get(c.membership.topic("load").query("cpu", LONG));
+
+        assertThat(answers.texts()).containsExactly(entry("a", "cpu is 3"));
+        assertThat(answers.errors()).containsExactly(entry("b", "€".repeat(341)));
+        assertThat(answers.silent()).containsExactly("c");
+    }
+
+    @Test
+    void aSlowHandlerIsSilentAndAnAnswerBeyondTheLimitIsAnError() {
+        CompletableFuture<byte[]> late = new CompletableFuture<>();
+        Topic web = a.membership.topic("slow").tagged("role", "web");
+        b.membership.topic("slow").answer(query -> late.get());
+
+        assertThat(TestNode.get(web.query("", Duration.ofMillis(50))).silent()).containsExactly("b");
+
+        late.complete(new byte[Topic.MAX_BYTES + 1]);
+        assertThat(TestNode.get(web.query("", LONG)).errors().get("b")).contains("1025 bytes, at most 1024");
+    }
+
+    @Test
+    void aSlowListenerSeesOneGapInPlaceOfWhatItsQueueCannotHold() throws InterruptedException {
+        try (TestNode alone = TestNode.start("alone", "")) {
+            CompletableFuture<Void> go = new CompletableFuture<>();
+            Heard heard = new Heard();
+            Topic topic = alone.membership.topic("slow");
+            topic.subscribe(heard, task -> {
+                go.join();
+                task.run();
+            });
+
+            for (int i = 0; i < 20_000; i++) {
+                topic.publish(new byte[768]);
+            }
+            go.complete(null);
+
+            for (int i = 0; i < 16_384; i++) {
+                assertThat(heard.next()).isEqualTo("alone: ");
+            }
+            assertThat(heard.next()).isEqualTo("gap of alone");
+            topic.publish("again");
+            assertThat(heard.next()).isEqualTo("alone: again");
+            assertThat(alone.membership.topicStats().dropped()).isEqualTo(20_000 - 16_384);
+        }
+    }
+
+    @Test
+    void aQueryFailsWhenItsActorSystemEnds() {
+        CompletionStage<Topic.Answers> open;
+        try (TestNode asker = TestNode.start("asker", "").joined();
+                TestNode unused = TestNode.start("unused", "").joined(asker)) {
+            asker.awaitLive("asker", unused.name());
+            open = asker.membership.topic("any").query("", LONG);
+        }
+
+        assertThatThrownBy(() -> TestNode.get(open)).hasRootCauseMessage("the actor system has ended");
+    }
+
+    @Test
+    void inputBeyondTheLimitsIsRefused() {
+        Topic topic = a.membership.topic("t".repeat(128));
+
+        assertThatThrownBy(() -> a.membership.topic("two words")).hasMessageContaining("visible ASCII");
+        assertThatThrownBy(() -> topic.publish(new byte[1_025])).hasMessageContaining("at most 1024");
+        assertThatThrownBy(() -> topic.query("", Duration.ZERO)).hasMessageContaining("above zero");
+        assertThatThrownBy(() -> topic.tagged("a", "1").tagged("a", "2")).hasMessageContaining("two values");
+        Membership.Listening first = topic.answer(Topic.Message::bytes);
+        assertThatThrownBy(() -> topic.answer(Topic.Message::bytes)).hasMessageContaining("has a handler");
+        first.close();
+        topic.answer(Topic.Message::bytes);
+        assertThat(TestNode.get(b.membership.topic(topic.name()).query(new byte[1_024], LONG))
+                        .responses()
+                        .get("a"))
+                .hasSize(1_024);
+    }
+}
