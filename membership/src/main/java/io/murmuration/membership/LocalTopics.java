@@ -40,7 +40,10 @@ final class LocalTopics implements Topics.Receiver {
     private final Executor blocking;
     private final Map<String, List<TopicSubscriber>> subscribers = new ConcurrentHashMap<>();
     private final Map<String, TopicSubscriber> handlers = new ConcurrentHashMap<>();
-    private final Set<CompletableFuture<Topic.Answers>> queries = ConcurrentHashMap.newKeySet();
+
+    /** What fails the open queries when the actor system ends. */
+    private final Set<Runnable> queries = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong dropped = new AtomicLong();
     private final CompletableFuture<RunningChannel<Topics>> channel = new CompletableFuture<>();
     private volatile boolean ended;
@@ -55,7 +58,7 @@ final class LocalTopics implements Topics.Receiver {
         channel.complete(channels.start(Channels.Kind.TOPICS, sender -> new Topics(self, sender, this)));
         channels.system().getWhenTerminated().thenRun(() -> {
             ended = true;
-            queries.forEach(LocalTopics::failAtEnd);
+            queries.forEach(Runnable::run);
         });
     }
 
@@ -72,14 +75,15 @@ final class LocalTopics implements Topics.Receiver {
                         select(topics, to),
                         responses -> dispatcher.execute(() -> result.complete(answers(responses))),
                         now));
-        queries.add(result);
+        Runnable fail = () -> result.completeExceptionally(new IllegalStateException("the actor system has ended"));
+        queries.add(fail);
         if (ended) {
-            failAtEnd(result);
+            fail.run();
         } else if (!accepted) {
             result.completeExceptionally(new IllegalStateException("topic '" + topic + "': the send queue of this "
                     + "node is full, or too many queries are open: try again in a moment"));
         }
-        return result.whenComplete((answers, failure) -> queries.remove(result)).minimalCompletionStage();
+        return result.whenComplete((answers, failure) -> queries.remove(fail)).minimalCompletionStage();
     }
 
     Membership.Listening subscribe(String topic, Topic.Listener listener, Executor executor) {
@@ -197,10 +201,6 @@ final class LocalTopics implements Topics.Receiver {
                 Collections.unmodifiableSortedMap(answers),
                 Collections.unmodifiableSortedMap(errors),
                 List.copyOf(silent));
-    }
-
-    private static void failAtEnd(CompletableFuture<Topic.Answers> query) {
-        query.completeExceptionally(new IllegalStateException("the actor system has ended"));
     }
 
     private static Peer peer(NodeId id) {
