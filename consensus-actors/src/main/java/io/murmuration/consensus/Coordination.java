@@ -377,6 +377,15 @@ public final class Coordination implements Extension {
     }
 
     /**
+     * Returns the durable topic of this name.
+     *
+     * @throws io.murmuration.consensus.api.CoordinationException if the name is not allowed
+     */
+    public DurableTopic topic(String name) {
+        return new DurableTopic(kv(), name, code);
+    }
+
+    /**
      * Returns the barrier of this name.
      *
      * @param parties 1 to 1,000, the same in all processes

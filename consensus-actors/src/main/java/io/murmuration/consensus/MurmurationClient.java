@@ -137,6 +137,11 @@ public final class MurmurationClient implements AutoCloseable {
         return coordination.queue(name);
     }
 
+    /** Returns the durable topic of this name, as {@link Coordination#topic} does. */
+    public DurableTopic topic(String name) {
+        return coordination.topic(name);
+    }
+
     /** Returns the barrier of this name, as {@link Coordination#barrier} does. */
     public Barrier barrier(String name, int parties) {
         return coordination.barrier(name, parties);

@@ -2,6 +2,7 @@ package io.murmuration.consensus.rights;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.topic.TopicKeys;
 import java.util.List;
 
 /** What a permission is for, and the keys that store it. */
@@ -16,7 +17,8 @@ public enum Area {
     SERVICE("/_services/", "/"),
     JOB("/_jobs/", ""),
     ROLLOUT("/_rollouts/", ""),
-    ADMIN("/_admin/", "");
+    ADMIN("/_admin/", ""),
+    TOPIC(TopicKeys.ROOT, "#");
 
     private static final String CONFIG_HISTORY = "/_config/history/";
     private static final String JOB_ELECTIONS = "/_elections/jobs/";

@@ -45,7 +45,8 @@ final class RoleCommand implements Runnable {
         @Parameters(
                 index = "1",
                 paramLabel = "WHAT",
-                description = "key, lock, election, config, queue, barrier, latch, service, job, rollout or admin.")
+                description = "key, lock, election, config, queue, topic, barrier, latch, service, job, rollout"
+                        + " or admin.")
         private String what = "";
 
         @Parameters(

@@ -1,0 +1,216 @@
+package io.murmuration.consensus.internal.topic;
+
+import io.murmuration.consensus.DurableTopic.Message;
+import io.murmuration.consensus.DurableTopic.Status;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.WatchHandle;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.OpResult;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reading;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.api.TxnResult;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.topic.Retention;
+import io.murmuration.consensus.topic.TopicKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes the keys of one topic. No request depends on an earlier one of another process,
+ * so publishers never conflict.
+ */
+public record TopicStore(Kv kv, TopicKeys keys) {
+
+    /** Messages in one read. */
+    static final int PAGE = 1_000;
+
+    /** Messages that one command deletes; it takes some milliseconds. */
+    private static final int DELETIONS = 5_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicStore.class);
+
+    /**
+     * Adds messages, and trims the topic if that is due. Returns the position of the last one,
+     * after the trim: a process that ends then has done its part.
+     */
+    public CompletionStage<Long> append(List<Bytes> payloads) {
+        List<Op> ops = new ArrayList<>();
+        ops.add(Op.Range.of(keys.retention()));
+        for (Bytes payload : payloads) {
+            ops.add(new Op.PutSequential(keys.sizes(), Bytes.of(Integer.toString(payload.size())), 0));
+            ops.add(new Op.PutSequential(keys.messages(), payload, 0));
+        }
+        return kv.commit(new Txn(List.of(), ops, List.of())).thenCompose(result -> {
+            long last = TopicKeys.position(((OpResult.Put) result.results().get(ops.size() - 1)).key());
+            return CompletableFuture.completedStage(
+                            ((OpResult.Found) result.results().get(0)).entries())
+                    .thenCompose(stored -> trimIfDue(stored, payloads, last))
+                    .handle((trimmed, failure) -> {
+                        if (failure != null) {
+                            LOG.warn(
+                                    "old messages stay until the next trim: topic={} why={}",
+                                    keys.topic(),
+                                    GroupClient.causeOf(failure).getMessage());
+                        }
+                        return last;
+                    });
+        });
+    }
+
+    private CompletionStage<Void> trimIfDue(List<KeyValue> stored, List<Bytes> payloads, long last) {
+        Retention retention = retention(stored);
+        for (int i = 0; i < payloads.size(); i++) {
+            if (retention.isTrimDue(
+                    last - payloads.size() + 1 + i, payloads.get(i).size())) {
+                return trim(retention, stored);
+            }
+        }
+        return CompletableFuture.completedStage(null);
+    }
+
+    private static Retention retention(List<KeyValue> stored) {
+        return stored.isEmpty() ? Retention.DEFAULT : Retention.decode(stored.get(0));
+    }
+
+    /** Trims first, which makes room for the key in a full store. */
+    public CompletionStage<Void> retain(Retention retention) {
+        return read(Op.Range.of(keys.retention()))
+                .thenCompose(stored -> trim(retention, stored.entries()))
+                .thenCompose(trimmed -> kv.put(keys.retention(), retention.encode()))
+                .thenApply(revision -> null);
+    }
+
+    /** Deletes what is beyond the retention, unless the stored one is changed meanwhile. */
+    private CompletionStage<Void> trim(Retention retention, List<KeyValue> stored) {
+        Compare unchanged = Compare.unchangedSince(
+                keys.retention(), stored.isEmpty() ? 0 : stored.get(0).modRevision());
+        return newestBeyond(retention, KeyRange.prefix(keys.sizes()), 0, 0)
+                .thenCompose(position -> deleteUpTo(position, List.of(unchanged)));
+    }
+
+    /** Returns the position of the newest message that is not kept; 0 if all are. */
+    private CompletionStage<Long> newestBeyond(Retention retention, KeyRange sizes, long counted, long summed) {
+        int limit = (int) Math.min(PAGE, retention.messages() - counted + 1);
+        return read(new Op.Range(sizes, 0, limit, false, false, true)).thenCompose(page -> {
+            long count = counted;
+            long sum = summed;
+            for (KeyValue size : page.entries()) {
+                sum += TopicKeys.number(size.value().utf8(), size.key());
+                if (!retention.keeps(++count, sum)) {
+                    return CompletableFuture.completedStage(TopicKeys.position(size.key()));
+                }
+            }
+            if (!page.more()) {
+                return CompletableFuture.completedStage(0L);
+            }
+            Bytes oldest = page.entries().get(page.entries().size() - 1).key();
+            return newestBeyond(retention, new KeyRange(sizes.from(), oldest), count, sum);
+        });
+    }
+
+    /** Deletes messages and sizes from the oldest on, so that the rest never has a gap. */
+    private CompletionStage<Void> deleteUpTo(long position, List<Compare> guards) {
+        if (position <= 0) {
+            return CompletableFuture.completedStage(null);
+        }
+        return edge(keys.sizes(), false).thenCompose(oldest -> {
+            if (oldest == 0 || oldest > position) {
+                return CompletableFuture.completedStage(null);
+            }
+            long end = Math.min(position, oldest + DELETIONS - 1);
+            List<Op> both = List.of(
+                    new Op.Delete(TopicKeys.upTo(keys.messages(), end), false),
+                    new Op.Delete(TopicKeys.upTo(keys.sizes(), end), false));
+            return kv.commit(new Txn(guards, both, List.of()))
+                    .thenCompose(done -> deleteUpTo(done.succeeded() && end < position ? position : 0, guards));
+        });
+    }
+
+    /** Deletes all but the newest size, which says where the positions go on. */
+    public CompletionStage<Void> delete() {
+        return last().thenCompose(last -> deleteUpTo(last - 1, List.of())
+                .thenCompose(older -> kv.commit(Txn.of(
+                        new Op.Delete(TopicKeys.upTo(keys.messages(), last), false),
+                        new Op.Delete(keys.subscribers(), false),
+                        new Op.Delete(KeyRange.single(keys.retention()), false))))
+                .thenApply(done -> null));
+    }
+
+    public CompletionStage<Status> status() {
+        return edge(keys.messages(), false)
+                .thenCompose(first -> last().thenCombine(
+                                read(Op.Range.of(keys.retention())),
+                                (last, stored) ->
+                                        new Status(first == 0 ? last + 1 : first, last, retention(stored.entries()))));
+    }
+
+    /** Returns the position of the newest message that was published; 0 if none was. */
+    CompletionStage<Long> last() {
+        return edge(keys.sizes(), true);
+    }
+
+    private CompletionStage<Long> edge(Bytes prefix, boolean newest) {
+        return read(new Op.Range(KeyRange.prefix(prefix), 0, 1, true, false, newest))
+                .thenApply(found -> found.first()
+                        .map(entry -> TopicKeys.position(entry.key()))
+                        .orElse(0L));
+    }
+
+    /**
+     * The first messages after some position.
+     *
+     * @param revision of the store that was read
+     * @param more whether it had further ones
+     */
+    record Page(List<Message> messages, long revision, boolean more) {}
+
+    CompletionStage<Page> pageAfter(long position) {
+        return read(Op.Range.of(TopicKeys.after(keys.messages(), position)).withLimit(PAGE))
+                .thenApply(found -> new Page(
+                        found.entries().stream().map(TopicStore::message).toList(), found.revision(), found.more()));
+    }
+
+    static Message message(KeyValue entry) {
+        return new Message(TopicKeys.position(entry.key()), entry.value());
+    }
+
+    /** Watches the messages that are published after a revision. */
+    WatchHandle watchAfter(long revision, Consumer<WatchEvent> watcher) {
+        return kv.watch(
+                new WatchSpec(KeyRange.prefix(keys.messages()), Bytes.EMPTY, revision + 1, false, true, false, false),
+                watcher);
+    }
+
+    public CompletionStage<OptionalLong> position(Bytes subscriber) {
+        return read(Op.Range.of(subscriber))
+                .thenApply(found -> found.first()
+                        .map(entry ->
+                                OptionalLong.of(TopicKeys.number(entry.value().utf8(), subscriber)))
+                        .orElse(OptionalLong.empty()));
+    }
+
+    /** Stores a position, unless a greater one is stored. */
+    CompletionStage<TxnResult> advance(Bytes subscriber, long position) {
+        Bytes digits = TopicKeys.digits(position);
+        Compare isFurther =
+                new Compare(KeyRange.single(subscriber), Compare.Target.VALUE, Compare.Relation.GREATER, 0, digits);
+        return kv.commit(new Txn(List.of(isFurther), List.of(), List.of(Op.put(subscriber, digits))));
+    }
+
+    private CompletionStage<Reading> read(Op.Range range) {
+        return kv.find(range, ReadMode.LINEARIZABLE);
+    }
+}
