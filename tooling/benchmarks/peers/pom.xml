@@ -11,7 +11,7 @@
   <artifactId>murmuration-peers</artifactId>
   <packaging>pom</packaging>
   <name>Murmuration :: Peers</name>
-  <description>Other stores, to be measured beside ours. No part of the normal build: ../run builds what it needs.</description>
+  <description>Other stores and libraries, to be measured beside ours. No part of the normal build: ../run builds what it needs.</description>
 
   <!-- The first is the project itself, for the load loop; the build names what it wants by -pl and -am. -->
   <modules>
@@ -20,6 +20,8 @@
     <module>etcd</module>
     <module>jraft</module>
     <module>hazelcast</module>
+    <module>scalecube</module>
+    <module>akka</module>
   </modules>
 
   <properties>

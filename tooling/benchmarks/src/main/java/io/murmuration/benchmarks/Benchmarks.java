@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
             SizeCommand.class,
             EmbeddingCommand.class,
             GossipCommand.class,
+            MembershipCommand.class,
             CommandsCommand.class,
             RecordingCommand.class
         },

@@ -65,6 +65,17 @@ class BenchmarksTest {
     }
 
     @Test
+    void settingsOfTheMembershipBenchmarkAreCheckedBeforeTheStart() {
+        assertThat(run("membership", "--rounds", "0")).isEqualTo(2);
+        assertThat(run("membership", "--idle", "-1")).isEqualTo(2);
+        assertThat(run("membership", "--nodes", "10,2")).isEqualTo(2);
+        assertThat(run("membership", "--processes", "--nodes", "31")).isEqualTo(2);
+        assertThat(run("membership", "--processes", "--peers", "serf")).isEqualTo(2);
+        assertThat(run("membership", "--peers", "serf,etcd")).isEqualTo(2);
+        assertThat(err.toString()).contains("--rounds must", "--idle must", "10, 2", "[31]", "no peers", "etcd");
+    }
+
+    @Test
     void settingsOfTheLockBenchmarkAreCheckedBeforeTheStart() {
         assertThat(run("locks", "--rounds", "0")).isEqualTo(2);
         assertThat(run("locks", "--seconds", "0")).isEqualTo(2);

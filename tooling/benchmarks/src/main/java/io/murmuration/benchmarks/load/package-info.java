@@ -4,7 +4,8 @@
  * io.murmuration.benchmarks.load.LockTarget} differ. {@code store} starts the processes.
  *
  * <p>{@link io.murmuration.benchmarks.load.TinyService} is a service that embeds one of the
- * libraries, to measure what that costs.
+ * libraries, to measure what that costs. {@link io.murmuration.benchmarks.load.MemberHost} runs
+ * members of a cluster, and reports what they learn.
  *
  * <p>This package needs only the JDK, because it runs in one process with a peer's client and must
  * not add to its class path.

@@ -11,15 +11,15 @@ import java.util.concurrent.ConcurrentHashMap;
  * All processes that were started here. They are killed when this is closed, and when the JVM ends,
  * unless it is killed itself. Thread-safe.
  */
-final class Children implements AutoCloseable {
+public final class Children implements AutoCloseable {
 
     /** The file with the output of a process, in its folder. */
-    static final String LOG = "process.log";
+    public static final String LOG = "process.log";
 
     private final Set<Process> alive = ConcurrentHashMap.newKeySet();
     private final Thread atExit = new Thread(this::killAll, "kill-children");
 
-    Children() {
+    public Children() {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
@@ -27,7 +27,7 @@ final class Children implements AutoCloseable {
      * Starts a process in a folder. Its errors go to {@link #LOG} there, and its output too unless
      * that is piped.
      */
-    Process start(List<String> command, Path folder, boolean piped) throws IOException {
+    public Process start(List<String> command, Path folder, boolean piped) throws IOException {
         Files.createDirectories(folder);
         ProcessBuilder.Redirect log =
                 ProcessBuilder.Redirect.appendTo(folder.resolve(LOG).toFile());
@@ -42,7 +42,7 @@ final class Children implements AutoCloseable {
     }
 
     /** Kills it and waits until it has ended. */
-    void kill(Process process) {
+    public void kill(Process process) {
         process.destroyForcibly().onExit().join();
         alive.remove(process);
     }

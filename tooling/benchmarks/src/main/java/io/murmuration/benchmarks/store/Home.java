@@ -41,6 +41,11 @@ public record Home(Path benchmarks) {
         return benchmarks.resolve("target").resolve(benchmark);
     }
 
+    /** Returns {@link #work}, created and empty. */
+    public Path freshWork(String benchmark) throws IOException {
+        return Rota.fresh(work(benchmark));
+    }
+
     /** The command that starts a node, in the top folder of the project. */
     Path launcher() {
         return benchmarks.resolve("../../murmuration").normalize();
@@ -66,7 +71,7 @@ public record Home(Path benchmarks) {
     }
 
     /** The command of a JVM with a peer's client, its dependencies and the load loop. */
-    List<String> peerJvm(String name, List<String> options, String main) {
+    public List<String> peerJvm(String name, List<String> options, String main) {
         String classPath = String.join(
                 File.pathSeparator,
                 peer(name).resolve("peer.jar").toString(),
@@ -85,7 +90,7 @@ public record Home(Path benchmarks) {
     }
 
     /** The same with only the libraries that a service gets with murmuration-consensus-actors. */
-    List<String> serviceJvm(List<String> options, String main) throws IOException {
+    public List<String> serviceJvm(List<String> options, String main) throws IOException {
         try (Stream<Path> jars = Files.list(app().resolve("lib"))) {
             String libraries = jars.filter(jar -> !NOT_IN_SERVICES
                             .matcher(String.valueOf(jar.getFileName()))

@@ -1,0 +1,18 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.murmuration</groupId>
+    <artifactId>murmuration-peers</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>murmuration-peer-akka</artifactId>
+  <name>Murmuration :: Peers :: akka</name>
+  <properties>
+    <module.name>io.murmuration.benchmarks.peers.akka</module.name>
+  </properties>
+  <dependencies>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-typed_${scala.binary}</artifactId></dependency>
+  </dependencies>
+</project>
