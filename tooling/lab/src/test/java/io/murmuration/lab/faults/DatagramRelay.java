@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Passes the gossip of one node on, and records what others send to it. */
+/** Passes the gossip of one node on, records what others send to it, and may lose packets. */
 final class DatagramRelay implements AutoCloseable {
 
     private static final int MAX_KEPT = 200;
@@ -21,6 +23,8 @@ final class DatagramRelay implements AutoCloseable {
     private final int target;
     private final Map<SocketAddress, DatagramSocket> inside = new ConcurrentHashMap<>();
     private final List<byte[]> recorded = new CopyOnWriteArrayList<>();
+    private final AtomicLong lost = new AtomicLong();
+    private volatile int lossPercent;
 
     /**
      * @param port where others send to
@@ -37,6 +41,23 @@ final class DatagramRelay implements AutoCloseable {
         return List.copyOf(recorded);
     }
 
+    /** Loses this share of the packets from now on, in both directions. */
+    void lose(int percent) {
+        lossPercent = percent;
+    }
+
+    long lost() {
+        return lost.get();
+    }
+
+    private void send(DatagramSocket socket, DatagramPacket packet) throws IOException {
+        if (ThreadLocalRandom.current().nextInt(100) < lossPercent) {
+            lost.incrementAndGet();
+        } else {
+            socket.send(packet);
+        }
+    }
+
     private void passIn() {
         DatagramPacket packet = new DatagramPacket(new byte[65_535], 65_535);
         try {
@@ -51,7 +72,7 @@ final class DatagramRelay implements AutoCloseable {
                 if (to == null) {
                     to = begin(packet.getSocketAddress());
                 }
-                to.send(new DatagramPacket(bytes, bytes.length, node(target)));
+                send(to, new DatagramPacket(bytes, bytes.length, node(target)));
             }
         } catch (IOException closed) {
             inside.values().forEach(DatagramSocket::close);
@@ -76,7 +97,7 @@ final class DatagramRelay implements AutoCloseable {
             while (true) {
                 packet.setLength(packet.getData().length);
                 from.receive(packet);
-                outside.send(new DatagramPacket(packet.getData(), packet.getLength(), to));
+                send(outside, new DatagramPacket(packet.getData(), packet.getLength(), to));
             }
         } catch (IOException closed) {
             from.close();
