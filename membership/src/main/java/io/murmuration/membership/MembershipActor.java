@@ -45,6 +45,7 @@ import io.murmuration.membership.wire.PacketCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                     EnterGroup,
                     ExitGroup,
                     SendData,
+                    FollowSubjects,
+                    ConnectionBroken,
                     FromTransport,
                     Found,
                     Counted,
@@ -83,6 +86,12 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     /** Sends a message of a channel. */
     record SendData(List<Peer> to, SwimMessage.Data data) implements Command {}
+
+    /** See {@link ObservedPorts#follow}. */
+    record FollowSubjects(Consumer<List<NodeId>> follower) implements Command {}
+
+    /** See {@link ObservedPorts#broken}. */
+    record ConnectionBroken(NodeId subject, boolean refuses) implements Command {}
 
     record FromTransport(TransportEvent event) implements Command {}
 
@@ -145,6 +154,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     private final List<ObjLongConsumer<Swim>> pendingCalls = new ArrayList<>();
     private final OwnEntries ownEntries = new OwnEntries();
     private final List<ActorRef<GroupsActor.Command>> groupFollowers = new ArrayList<>();
+    private Consumer<List<NodeId>> subjectsFollower = ignored -> {};
+    private List<NodeId> subjects = List.of();
     private Stage stage = Stage.IDLE;
     private @Nullable Swim core;
     private @Nullable List<Address> seeds;
@@ -179,6 +190,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                 .onMessage(SendData.class, this::onSendData)
                 .onMessageEquals(Wake.DISCOVER, this::onDiscover)
                 .onMessageEquals(Wake.REBIND, this::onRebind)
+                .onMessage(FollowSubjects.class, this::onFollowSubjects)
+                .onMessage(ConnectionBroken.class, this::onConnectionBroken)
                 .onMessage(Found.class, this::onFound)
                 .onMessage(Join.class, join -> onJoin(null, join.replyTo()))
                 .onMessage(JoinSeeds.class, join -> onJoin(join.seeds(), join.replyTo()))
@@ -273,6 +286,16 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
             }
         }
         return this;
+    }
+
+    private Behavior<Command> onFollowSubjects(FollowSubjects follow) {
+        subjectsFollower = follow.follower();
+        subjectsFollower.accept(subjects);
+        return this;
+    }
+
+    private Behavior<Command> onConnectionBroken(ConnectionBroken broken) {
+        return with((running, now) -> running.connectionBroken(broken.subject(), broken.refuses(), now, effects));
     }
 
     private void onBound(Address local) {
@@ -429,6 +452,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         timers.cancelAll();
         alarm.stop();
         transport.close();
+        effects.observes(List.of());
         leaveRequests.forEach(replyTo -> answer(replyTo, Done.getInstance()));
         leaveRequests.clear();
     }
@@ -575,6 +599,12 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         @Override
         public void unanswered(Address address) {
             transport.lookUpAgain(address.host());
+        }
+
+        @Override
+        public void observes(List<NodeId> changed) {
+            subjects = changed;
+            subjectsFollower.accept(changed);
         }
 
         @Override

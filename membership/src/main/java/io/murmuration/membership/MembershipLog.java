@@ -55,12 +55,13 @@ final class MembershipLog {
         } else if (event instanceof MembershipEvent.MemberFailed failed) {
             Evidence why = failed.evidence();
             log.warn(
-                    "member failed: member={} by={} silence={} phi={} quorum={}",
+                    "member failed: member={} by={} silence={} phi={} quorum={}{}",
                     failed.member().id(),
                     why.observers(),
                     why.silence(),
                     rounded(why.phi()),
-                    why.quorum());
+                    why.quorum(),
+                    why.refused() ? " port=refuses" : "");
         } else if (event instanceof MembershipEvent.MemberRestarted restarted) {
             log.info("member restarted: member={} former={}", restarted.member().id(), restarted.former());
         } else if (event instanceof MembershipEvent.MemberChanged changed) {

@@ -166,6 +166,9 @@ final class Lines {
         for (String observer : evidence.observers()) {
             observers.add(Names.full(view, observer));
         }
+        if (evidence.refused()) {
+            return "its port refuses " + Names.list(observers);
+        }
         String who = observers.isEmpty()
                 ? "no node " + one + " heard"
                 : Names.list(observers) + " " + (observers.size() == 1 ? one : several) + " not heard";

@@ -13,8 +13,10 @@ import java.util.List;
  * @param phi suspicion level: −log₁₀ of the probability that a member with its pauses is alive and
  *     silent for so long
  * @param quorum how many observers were required; zero for a suspicion, which needs one
+ * @param refused whether the member's TCP port refused its observers, as after a crash. The silence
+ *     is short then, and phi is zero
  */
-public record Evidence(List<String> observers, Duration silence, double phi, int quorum) {
+public record Evidence(List<String> observers, Duration silence, double phi, int quorum, boolean refused) {
 
     /** The limit of observers that are named. */
     public static final int MAX_OBSERVERS = 8;
@@ -28,5 +30,15 @@ public record Evidence(List<String> observers, Duration silence, double phi, int
             throw new IllegalArgumentException(
                     "silence, phi and quorum must not be negative: " + silence + ", " + phi + ", " + quorum);
         }
+    }
+
+    /** Creates the evidence of a silence. */
+    public Evidence(List<String> observers, Duration silence, double phi, int quorum) {
+        this(observers, silence, phi, quorum, false);
+    }
+
+    /** Returns this evidence with another silence. */
+    public Evidence withSilence(Duration other) {
+        return new Evidence(observers, other, phi, quorum, refused);
     }
 }

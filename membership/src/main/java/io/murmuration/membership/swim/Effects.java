@@ -3,6 +3,7 @@ package io.murmuration.membership.swim;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.NodeId;
+import java.util.List;
 
 /**
  * Receives the effects of a call of {@link Swim}. In production that is the actor, in tests a
@@ -39,6 +40,9 @@ public interface Effects {
 
     /** The address does not answer. If it has a host name, that name may have a new IP address. */
     default void unanswered(Address address) {}
+
+    /** This node now observes these members. See {@link Swim#connectionBroken}. */
+    default void observes(List<NodeId> subjects) {}
 
     /** Something to log. No reaction is needed. */
     void note(Note note);

@@ -110,9 +110,7 @@ final class MemberUpdates implements GossipRounds.Owner<Entry, Rumour> {
         }
         Duration silence = evidence.silence().plusNanos(nanos);
         return new MemberClaim(
-                claim.record(),
-                new Evidence(evidence.observers(), silence, evidence.phi(), evidence.quorum()),
-                claim.verdictAgeMillis() + nanos / 1_000_000);
+                claim.record(), evidence.withSilence(silence), claim.verdictAgeMillis() + nanos / 1_000_000);
     }
 
     /** Returns updates to piggyback on another message. */

@@ -16,6 +16,7 @@ final class MessageHandler {
             MemberTable table,
             MemberUpdates memberUpdates,
             Prober prober,
+            CrashVotes crashVotes,
             UpdateFilter updateFilter,
             IndirectProbes indirect,
             ViewExchange sync,
@@ -31,6 +32,7 @@ final class MessageHandler {
     private final MemberTable table;
     private final MemberUpdates memberUpdates;
     private final Prober prober;
+    private final CrashVotes crashVotes;
     private final UpdateFilter updateFilter;
     private final IndirectProbes indirect;
     private final ViewExchange sync;
@@ -46,6 +48,7 @@ final class MessageHandler {
         this.table = parts.table;
         this.memberUpdates = parts.memberUpdates;
         this.prober = parts.prober;
+        this.crashVotes = parts.crashVotes;
         this.updateFilter = parts.updateFilter;
         this.indirect = parts.indirect;
         this.sync = parts.sync;
@@ -108,6 +111,9 @@ final class MessageHandler {
     void receive(Address from, Packet.Header header, SwimMessage message) {
         Entry sender = table.findSpeaker(header.sender());
         boolean addressedHere = header.targetUid() == 0 || header.targetUid() == node.id.uid();
+        if (sender != null) {
+            crashVotes.heard(sender, message);
+        }
         if (message instanceof SwimMessage.Join join) {
             onAccusation(header, addressedHere);
             joinHandler.onJoin(from, header, join);
@@ -287,6 +293,11 @@ final class MessageHandler {
             onAccuse(sender, accusation, isolated);
         } else if (message instanceof SwimMessage.Heard heard) {
             prober.onHeard(sender, heard);
+            crashVotes.onHeard(heard);
+        } else if (message instanceof SwimMessage.PortRefuses vote) {
+            if (!isolated && sender.isLive()) {
+                crashVotes.onVote(sender, vote);
+            }
         } else if (message instanceof SwimMessage.Leave leave) {
             onLeave(sender, leave);
         } else if (message instanceof SwimMessage.LeaveAck) {

@@ -3,6 +3,7 @@ package io.murmuration.membership.swim;
 import io.murmuration.failuredetector.FailureDetector;
 import io.murmuration.failuredetector.PathEstimate;
 import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.swim.ProbeTarget.Phase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,6 +51,7 @@ final class Prober {
     private final Map<String, ProbeTarget> bySubject = new LinkedHashMap<>();
     private final List<ProbeTarget> due = new ArrayList<>();
     private final List<Entry> roundRobin = new ArrayList<>();
+    private List<NodeId> observed = List.of();
     private long seenChanges = -1;
     private long nextRandomAt;
     private long nextPenaltyAt;
@@ -237,7 +239,9 @@ final class Prober {
             bySubject.clear();
             return;
         }
+        List<NodeId> subjects = new ArrayList<>();
         for (Entry subject : table.subjects()) {
+            subjects.add(subject.id());
             ProbeTarget probeTarget = bySubject.get(subject.name());
             if (probeTarget == null) {
                 probeTarget = addTarget(subject, node.runningNanos());
@@ -248,6 +252,10 @@ final class Prober {
             probeTarget.regular = true;
         }
         bySubject.values().removeIf(probeTarget -> !probeTarget.regular && probeTarget.phase == Phase.IDLE);
+        if (!subjects.equals(observed)) {
+            observed = List.copyOf(subjects);
+            node.effects().observes(observed);
+        }
         probeBeyondSilent();
     }
 
@@ -300,7 +308,7 @@ final class Prober {
         return probeTarget;
     }
 
-    /** Probes a member at once, because another node suspects it. */
+    /** Probes a member at once, because another node suspects it or its connection broke. */
     void probeNow(Entry subject) {
         ProbeTarget probeTarget = find(subject);
         if (probeTarget != null && probeTarget.phase == Phase.IDLE) {

@@ -35,6 +35,7 @@ public final class Swim {
     private final MemberTable table;
     private final MemberUpdates memberUpdates;
     private final Prober prober;
+    private final CrashVotes crashVotes;
     private final UpdateFilter updateFilter;
     private final IndirectProbes indirect;
     private final ViewExchange sync;
@@ -64,6 +65,7 @@ public final class Swim {
         table = new MemberTable(node);
         memberUpdates = new MemberUpdates(node, table, rumourBytes);
         prober = new Prober(node, table, memberUpdates);
+        crashVotes = new CrashVotes(node, table, memberUpdates);
         updateFilter = new UpdateFilter(node, table, memberUpdates, prober);
         indirect = new IndirectProbes(node, table);
         sync = new ViewExchange(node, table, memberUpdates, updateFilter);
@@ -79,6 +81,7 @@ public final class Swim {
                         table,
                         memberUpdates,
                         prober,
+                        crashVotes,
                         updateFilter,
                         indirect,
                         sync,
@@ -150,6 +153,25 @@ public final class Swim {
         tickParts();
     }
 
+    /**
+     * Processes the end of a TCP connection with exactly this process, which said no goodbye.
+     *
+     * @param refuses whether its port has refused twice since then
+     */
+    public void connectionBroken(NodeId subject, boolean refuses, long nowNanos, Effects effects) {
+        inputs.taken(new SwimInput.ConnectionBroken(subject, refuses), nowNanos);
+        enter(nowNanos, effects);
+        Entry entry = table.find(subject);
+        boolean up = joining.stage() == Joining.Stage.UP && !leaving.isUnderWay();
+        if (up && entry != null && entry != table.self() && entry.isLive()) {
+            prober.probeNow(entry);
+            if (refuses) {
+                crashVotes.refused(entry);
+            }
+        }
+        tickParts();
+    }
+
     /** Reacts to an update about a newer process with this node's name. */
     private void followSelf() {
         Rumour.MemberClaim newer = updateFilter.takeNewerSelf();
@@ -198,6 +220,7 @@ public final class Swim {
         if (paused >= node.settings.probe().path().minTimeout().toNanos()) {
             node.health.failed(1);
             prober.onPause(paused);
+            crashVotes.onPause();
             if (paused >= 1_000_000_000) {
                 effects.note(new Effects.Note.Paused(paused / 1_000_000));
             }
@@ -226,6 +249,7 @@ public final class Swim {
             isolation.tick();
             updateFilter.namesakes().tick();
             partitionHealing.tick();
+            crashVotes.tick();
             prober.tick();
         }
         indirect.tick();
@@ -240,6 +264,7 @@ public final class Swim {
         long next = Math.min(joining.nextAt(), joinHandler.nextAt());
         if (joining.stage() == Joining.Stage.UP) {
             next = Math.min(next, Math.min(isolation.nextAt(), Math.min(partitionHealing.nextAt(), prober.nextAt())));
+            next = Math.min(next, crashVotes.nextAt());
             next = Math.min(
                     next, Math.min(ownName.nextAt(), updateFilter.namesakes().nextAt()));
         }

@@ -1,6 +1,7 @@
 package io.murmuration.membership.swim;
 
 import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
 import java.util.List;
 
@@ -38,6 +39,9 @@ public sealed interface SwimInput {
 
     /** See {@link Swim#receiveUnreadable}. */
     record Unreadable(Address from, Packet.Header header, boolean join) implements SwimInput {}
+
+    /** See {@link Swim#connectionBroken}. */
+    record ConnectionBroken(NodeId subject, boolean refuses) implements SwimInput {}
 
     /** See {@link Swim#leave}. */
     record Leave() implements SwimInput {}

@@ -62,6 +62,12 @@ public sealed interface SwimMessage {
      */
     record Heard(NodeId subject, long incarnation, long agoMillis) implements SwimMessage {}
 
+    /**
+     * Sent by an observer to the other observers: the TCP port of {@code subject} refuses it, and
+     * probes since then have no answer. This counts as a vote.
+     */
+    record PortRefuses(NodeId subject, long incarnation) implements SwimMessage {}
+
     /** Updates without another message. */
     record Gossip(List<Rumour> news) implements SwimMessage {}
 

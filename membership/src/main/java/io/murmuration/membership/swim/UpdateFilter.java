@@ -127,12 +127,8 @@ final class UpdateFilter {
         long age = claim.verdictAgeMillis() * 1_000_000;
         Evidence evidence = claim.evidence();
         if (evidence != null) {
-            evidence = new Evidence(
-                    evidence.observers(),
-                    evidence.silence()
-                            .minusNanos(Math.min(age, evidence.silence().toNanos())),
-                    evidence.phi(),
-                    evidence.quorum());
+            evidence = evidence.withSilence(evidence.silence()
+                    .minusNanos(Math.min(age, evidence.silence().toNanos())));
         }
         if (table.join(claim.record(), evidence, node.nowNanos() - age)) {
             Entry entry = table.find(claim.record().id().name());

@@ -35,6 +35,7 @@ class MessageCodec {
     static final int LEAVE = 16;
     static final int LEAVE_ACK = 17;
     static final int DATA = 18;
+    static final int PORT_REFUSES = 19;
 
     private static final int BUCKETS = 64;
     private static final int MAX_DETAIL_BYTES = 255;
@@ -95,6 +96,7 @@ class MessageCodec {
             case LEAVE -> new SwimMessage.Leave(in.varint(), rumours.readRecord(in));
             case LEAVE_ACK -> new SwimMessage.LeaveAck(in.varint());
             case DATA -> readData(in);
+            case PORT_REFUSES -> new SwimMessage.PortRefuses(values.readNodeId(in), in.count(PacketReader.MAX_COUNT));
             default -> null;
         };
         in.close(outer);
@@ -174,6 +176,10 @@ class MessageCodec {
             ValueCodec.write(heard.subject(), out);
             out.count(heard.incarnation(), "incarnation");
             out.count(heard.agoMillis(), "time since a member was heard");
+        } else if (message instanceof SwimMessage.PortRefuses vote) {
+            start = begin(PORT_REFUSES, out);
+            ValueCodec.write(vote.subject(), out);
+            out.count(vote.incarnation(), "incarnation");
         } else {
             return false;
         }

@@ -90,6 +90,7 @@ final class RumourCodec {
         out.u1(WireNumbers.of(member.state())
                 | (attributes != null ? WireNumbers.HAS_ATTRIBUTES : 0)
                 | (evidence != null ? WireNumbers.HAS_EVIDENCE : 0)
+                | (evidence != null && evidence.refused() ? WireNumbers.PORT_REFUSED : 0)
                 | (verdictAgeMillis != 0 ? WireNumbers.HAS_VERDICT_AGE : 0));
         if (attributes != null) {
             ValueCodec.write(attributes, out);
@@ -108,7 +109,7 @@ final class RumourCodec {
         int flags = in.u1();
         MemberState state = WireNumbers.state(flags & WireNumbers.STATE_MASK);
         Attributes attributes = (flags & WireNumbers.HAS_ATTRIBUTES) != 0 ? values.readAttributes(in) : null;
-        Evidence evidence = (flags & WireNumbers.HAS_EVIDENCE) != 0 ? readEvidence(in) : null;
+        Evidence evidence = (flags & WireNumbers.HAS_EVIDENCE) != 0 ? readEvidence(in, flags) : null;
         long verdictAgeMillis = (flags & WireNumbers.HAS_VERDICT_AGE) != 0 ? in.span() : 0;
         return new MemberClaim(new MemberRecord(id, incarnation, state, attributes), evidence, verdictAgeMillis);
     }
@@ -124,7 +125,7 @@ final class RumourCodec {
         }
     }
 
-    private Evidence readEvidence(PacketReader in) {
+    private Evidence readEvidence(PacketReader in, int flags) {
         Duration silence = Duration.ofMillis(in.span());
         double phi = in.count((long) (MAX_PHI * PHI_STEPS)) / PHI_STEPS;
         int quorum = in.smallCount();
@@ -134,7 +135,7 @@ final class RumourCodec {
         for (int i = 0; i < size; i++) {
             observers.add(values.readName(in));
         }
-        return new Evidence(observers, silence, phi, quorum);
+        return new Evidence(observers, silence, phi, quorum, (flags & WireNumbers.PORT_REFUSED) != 0);
     }
 
     private static void writeEntry(GroupEntry entry, PacketWriter out) {

@@ -30,6 +30,7 @@ final class WireNumbers {
     static final int HAS_ATTRIBUTES = 1 << 4;
     static final int HAS_EVIDENCE = 1 << 5;
     static final int HAS_VERDICT_AGE = 1 << 6;
+    static final int PORT_REFUSED = 1 << 7;
 
     private WireNumbers() {}
 

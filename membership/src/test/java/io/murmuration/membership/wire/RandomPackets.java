@@ -44,7 +44,8 @@ final class RandomPackets {
             () -> new SwimMessage.SyncAck(any(), upTo(Integer.MAX_VALUE - 1), chance()),
             () -> new SwimMessage.Leave(any(), member()),
             () -> new SwimMessage.LeaveAck(any()),
-            () -> new SwimMessage.Data(upTo(255), StandardCharsets.UTF_8.encode(text(1_200))));
+            () -> new SwimMessage.Data(upTo(255), StandardCharsets.UTF_8.encode(text(1_200))),
+            () -> new SwimMessage.PortRefuses(node(), counter()));
 
     RandomPackets(long seed) {
         random = new SplittableRandom(seed);
@@ -107,7 +108,7 @@ final class RandomPackets {
         for (int i = 0; i < size; i++) {
             observers.add(node().name());
         }
-        return new Evidence(observers, Duration.ofMillis(span()), upTo(100_000_000) / 100.0, upTo(8));
+        return new Evidence(observers, Duration.ofMillis(span()), upTo(100_000_000) / 100.0, upTo(8), chance());
     }
 
     private Attributes attributes() {

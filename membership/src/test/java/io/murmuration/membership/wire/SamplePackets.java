@@ -78,6 +78,7 @@ final class SamplePackets {
                 new SwimMessage.SyncAck(9, 2, true),
                 new SwimMessage.Leave(12, self),
                 new SwimMessage.LeaveAck(12),
-                new SwimMessage.Data(2, ByteBuffer.wrap(new byte[] {1, 2, 3})));
+                new SwimMessage.Data(2, ByteBuffer.wrap(new byte[] {1, 2, 3})),
+                new SwimMessage.PortRefuses(BETA, 5));
     }
 }

@@ -196,6 +196,11 @@ public final class SwimRecorder implements SwimInput.Listener, Effects {
     }
 
     @Override
+    public void observes(List<NodeId> subjects) {
+        effects.observes(subjects);
+    }
+
+    @Override
     public void note(Note note) {
         add(note);
         effects.note(note);

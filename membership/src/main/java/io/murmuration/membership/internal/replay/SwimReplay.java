@@ -153,6 +153,8 @@ public final class SwimReplay implements Effects {
                 core.join(join.seeds(), nowNanos, checker);
             } else if (next instanceof SwimInput.Seeds changed) {
                 core.seeds(changed.seeds());
+            } else if (next instanceof SwimInput.ConnectionBroken broken) {
+                core.connectionBroken(broken.subject(), broken.refuses(), nowNanos, checker);
             } else if (next instanceof SwimInput.Leave) {
                 core.leave(nowNanos, checker);
             } else {

@@ -113,6 +113,9 @@ final class MembersJson {
         json.put("silence_ms", evidence.silence().toMillis());
         json.put("phi", thousandths(evidence.phi()));
         json.put("quorum", evidence.quorum());
+        if (evidence.refused()) {
+            json.put("refused", true);
+        }
         return json;
     }
 
