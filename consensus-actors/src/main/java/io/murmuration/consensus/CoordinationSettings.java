@@ -80,6 +80,7 @@ public record CoordinationSettings(
             "client.deadline",
             "client.session-ttl",
             "client.candidate-ttl",
+            "client.end-sessions-on-crash",
             "client.first-backoff",
             "client.max-backoff",
             "client.attempt",
@@ -543,7 +544,8 @@ public record CoordinationSettings(
                         read.duration("client.session-ttl").toMillis(),
                         usual.driftRatio(),
                         usual.suspectRatio(),
-                        read.wholeNumber("client.max-waiting")),
+                        read.wholeNumber("client.max-waiting"),
+                        read.onOff("client.end-sessions-on-crash")),
                 read.duration("client.candidate-ttl"));
     }
 

@@ -55,9 +55,9 @@ public final class QueueConsumer implements AutoCloseable {
                 Reason.NO_QUORUM, "queue '" + queue.name() + "' cannot be read: the cluster has not answered yet");
     }
 
-    /** Registers it under the session of this node, and again each time that session is lost. */
+    /** Registers it under the session of this node's consumers, and again each time that session is lost. */
     QueueConsumer begin() {
-        client.session()
+        client.consumerSession()
                 .whenComplete((session, failure) -> client.run(() -> {
                     if (closed) {
                         ended.complete(null);

@@ -18,9 +18,17 @@ import java.util.Optional;
  * @param expects number of voters with which it would bootstrap a cluster, 0 = it only joins one
  * @param state progress of its bootstrap
  * @param level highest feature level that it supports, see {@link FeatureLevel}
+ * @param former the process that held the lock of its data directory until it crashed, 0 = none
  */
 public record NodeAdvertisement(
-        String endpoint, long clusterId, long replicaId, boolean voter, int expects, State state, int level) {
+        String endpoint,
+        long clusterId,
+        long replicaId,
+        boolean voter,
+        int expects,
+        State state,
+        int level,
+        long former) {
 
     /** The key in the endpoints of a member. */
     public static final String ENDPOINT = "raft";
@@ -71,6 +79,17 @@ public record NodeAdvertisement(
         }
     }
 
+    /** Creates the advertisement of a node that has not replaced a crashed process. */
+    public NodeAdvertisement(
+            String endpoint, long clusterId, long replicaId, boolean voter, int expects, State state, int level) {
+        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0);
+    }
+
+    /** Returns a copy that names the former process. */
+    public NodeAdvertisement after(long process) {
+        return new NodeAdvertisement(endpoint, clusterId, replicaId, voter, expects, state, level, process);
+    }
+
     /**
      * Returns a copy without replica id, for a node that still checks whether another process uses
      * its id.
@@ -90,6 +109,10 @@ public record NodeAdvertisement(
                 Long.toHexString(clusterId),
                 Long.toHexString(replicaId),
                 endpoint);
+        String whole = first + ";" + level + ";" + Long.toHexString(former);
+        if (former != 0 && whole.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX) {
+            return whole;
+        }
         return level == FeatureLevel.FIRST ? first : first + ";" + level;
     }
 
@@ -108,7 +131,7 @@ public record NodeAdvertisement(
      * @throws IllegalArgumentException if it is none, or not of format 1
      */
     public static NodeAdvertisement parse(String text) {
-        List<String> fields = List.of(text.split(";", 9));
+        List<String> fields = List.of(text.split(";", 10));
         if (fields.size() < 7 || !fields.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("'" + text + "' is not the presence of a node, format " + FORMAT);
         }
@@ -121,7 +144,8 @@ public record NodeAdvertisement(
                         fields.get(2).equals("v"),
                         Integer.parseInt(fields.get(3)),
                         state,
-                        fields.size() < 8 ? FeatureLevel.FIRST : Integer.parseInt(fields.get(7)));
+                        fields.size() < 8 ? FeatureLevel.FIRST : Integer.parseInt(fields.get(7)),
+                        fields.size() < 9 ? 0 : Long.parseUnsignedLong(fields.get(8), 16));
             }
         }
         throw new IllegalArgumentException("'" + text + "' has no state that this release knows");

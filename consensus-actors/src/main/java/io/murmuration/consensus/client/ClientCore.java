@@ -9,6 +9,7 @@ import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.Response.Failed;
+import io.murmuration.consensus.session.SessionOwner;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
@@ -134,11 +135,16 @@ public final class ClientCore {
 
     /** Opens a session that this client keeps alive; the call completes with an empty body. */
     public Opening openSession(long ttlMillis, long deadlineNanos, long nowNanos) {
+        return openSession(ttlMillis, null, deadlineNanos, nowNanos);
+    }
+
+    /** The same for a session that may end with its owner. */
+    public Opening openSession(long ttlMillis, @Nullable SessionOwner owner, long deadlineNanos, long nowNanos) {
         long id = begin(nowNanos);
         if (id == refusedCall) {
             return new Opening(sessions.drawId(), id);
         }
-        return new Opening(sessions.open(id, ttlMillis, deadlineNanos, nowNanos).id, id);
+        return new Opening(sessions.open(id, ttlMillis, owner, deadlineNanos, nowNanos).id, id);
     }
 
     /** A session's id, and the call that opens it. */

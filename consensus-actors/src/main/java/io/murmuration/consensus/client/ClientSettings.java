@@ -12,6 +12,7 @@ package io.murmuration.consensus.client;
  * @param suspectRatio share of a session's TTL without renewal after which the session is SUSPECT
  * @param maxWaiting limit of pending calls, watches included; further calls are rejected, except
  *     that as many again may release something or close sessions
+ * @param endsSessionsOnCrash whether the sessions of this process end when its port refuses
  */
 public record ClientSettings(
         long firstBackoffNanos,
@@ -20,7 +21,8 @@ public record ClientSettings(
         long sessionTtlMillis,
         double driftRatio,
         double suspectRatio,
-        int maxWaiting) {
+        int maxWaiting,
+        boolean endsSessionsOnCrash) {
 
     public static final ClientSettings DEFAULT =
             new ClientSettings(5_000_000, 500_000_000, 1_000_000_000, 30_000, 0.05, 0.5, 65_536);
@@ -43,5 +45,25 @@ public record ClientSettings(
                     + "; driftRatio must be 0 to below 1, all others positive, and firstBackoffNanos at most"
                     + " maxBackoffNanos");
         }
+    }
+
+    /** Creates settings with which no crash ends a session. */
+    public ClientSettings(
+            long firstBackoffNanos,
+            long maxBackoffNanos,
+            long attemptNanos,
+            long sessionTtlMillis,
+            double driftRatio,
+            double suspectRatio,
+            int maxWaiting) {
+        this(
+                firstBackoffNanos,
+                maxBackoffNanos,
+                attemptNanos,
+                sessionTtlMillis,
+                driftRatio,
+                suspectRatio,
+                maxWaiting,
+                false);
     }
 }

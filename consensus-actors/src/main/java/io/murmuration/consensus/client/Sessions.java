@@ -7,6 +7,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.IdMap;
 import io.murmuration.consensus.session.SessionClock;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,22 +70,23 @@ final class Sessions {
         if (session == null) {
             session = new ClientSession(drawId(), settings.sessionTtlMillis(), true);
             own = session;
-            open(session, requestRetrier.nextId(), nowNanos, nowNanos);
+            open(session, null, requestRetrier.nextId(), nowNanos, nowNanos);
         }
         return session;
     }
 
     /** Opens a session for the application. */
-    ClientSession open(long call, long ttlMillis, long deadlineNanos, long nowNanos) {
+    ClientSession open(long call, long ttlMillis, @Nullable SessionOwner owner, long deadlineNanos, long nowNanos) {
         ClientSession session = new ClientSession(drawId(), ttlMillis, false);
-        open(session, call, deadlineNanos, nowNanos);
+        open(session, owner, call, deadlineNanos, nowNanos);
         return session;
     }
 
-    private void open(ClientSession session, long call, long deadlineNanos, long nowNanos) {
+    private void open(
+            ClientSession session, @Nullable SessionOwner owner, long call, long deadlineNanos, long nowNanos) {
         byId.put(session.id, session);
         all.add(session);
-        Request request = new Request.OpenSession(call, session.id, session.ttlMillis, false);
+        Request request = new Request.OpenSession(call, session.id, session.ttlMillis, false, owner);
         Call.Plain opening = new Call.Plain(request, Call.Route.LEADER, session, deadlineNanos);
         opening.endless = session.own;
         session.opening = opening;

@@ -3,6 +3,7 @@ package io.murmuration.consensus.exchange;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.session.SessionOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +48,23 @@ public sealed interface Request {
      * Opens a session, or a lease, which is a session without sequences.
      *
      * @param session its id, drawn by the client; a retry with the same id gets the same answer
+     * @param owner null if only the TTL ends it
      */
-    record OpenSession(long id, long session, long ttlMillis, boolean lease) implements Request {}
+    record OpenSession(
+            long id,
+            long session,
+            long ttlMillis,
+            boolean lease,
+            @Nullable SessionOwner owner) implements Request {
+
+        public OpenSession(long id, long session, long ttlMillis, boolean lease) {
+            this(id, session, ttlMillis, lease, null);
+        }
+
+        public OpenSession ownedBy(@Nullable SessionOwner other) {
+            return new OpenSession(id, session, ttlMillis, lease, other);
+        }
+    }
 
     /** Closes a session. Everything bound to it is deleted. */
     record CloseSession(long id, long session) implements Request {}

@@ -10,6 +10,7 @@ import io.murmuration.consensus.exchange.Request.OpenSession;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.Proposal;
+import io.murmuration.consensus.session.SessionOwner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -249,11 +250,14 @@ final class CommandHandler {
                     command.ackedBelow());
         }
         if (request instanceof OpenSession open) {
-            byte[] body = ByteBuffer.allocate(SESSION_BODY_BYTES)
+            SessionOwner owner = open.owner();
+            ByteBuffer body = ByteBuffer.allocate(SESSION_BODY_BYTES + (owner == null ? 0 : SessionOwner.BYTES))
                     .putLong(open.ttlMillis())
-                    .put((byte) (open.lease() ? 1 : 0))
-                    .array();
-            return Envelope.name(dated(Envelope.OPEN_SESSION, body), open.session(), 0, 0);
+                    .put((byte) (open.lease() ? 1 : 0));
+            if (owner != null) {
+                owner.write(body);
+            }
+            return Envelope.name(dated(Envelope.OPEN_SESSION, body.array()), open.session(), 0, 0);
         }
         if (request instanceof CloseSession close) {
             return Envelope.name(dated(Envelope.CLOSE_SESSION, NOTHING), close.session(), 0, 0);

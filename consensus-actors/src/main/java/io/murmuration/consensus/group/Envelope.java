@@ -21,7 +21,7 @@ final class Envelope {
 
     /** The body is a command for the state machine. */
     static final byte COMMAND = 1;
-    /** Opens the session. Body: 8 TTL in ms, 1 lease. */
+    /** Opens the session. Body: 8 TTL in ms, 1 lease, 0 or 9 owner, which older releases skip. */
     static final byte OPEN_SESSION = 2;
     /** Closes the session. */
     static final byte CLOSE_SESSION = 3;

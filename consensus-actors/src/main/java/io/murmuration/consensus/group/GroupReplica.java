@@ -23,6 +23,7 @@ import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,6 +225,16 @@ public final class GroupReplica {
     public void gone(long peer) {
         raft().reportUnreachable(peer);
         raft().hint(peer);
+    }
+
+    /** Membership has declared a process dead because its port refuses. */
+    public void crashed(long process, long nowNanos) {
+        requestDispatcher.sessions.ended.crashed(process, nowNanos);
+    }
+
+    /** Sets the processes whose data directories are locked by their successors. */
+    public void replaced(Set<Long> processes) {
+        requestDispatcher.sessions.ended.replaced(processes);
     }
 
     /**

@@ -15,6 +15,7 @@ import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.session.RenewalRecord;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -188,7 +189,10 @@ final class GroupState {
 
     private void openSession(ByteBuffer body) {
         long session = envelope.session();
-        switch (sessions.open(session, body.getLong(), body.get() != 0)) {
+        long ttlMillis = body.getLong();
+        boolean lease = body.get() != 0;
+        SessionOwner owner = body.remaining() < SessionOwner.BYTES ? null : SessionOwner.read(body);
+        switch (sessions.open(session, ttlMillis, lease, owner)) {
             case OPENED -> {
                 sessionOpened(session);
                 Caller caller = envelope.caller();
@@ -415,7 +419,7 @@ final class GroupState {
     /** Returns a snapshot of the whole state, for another thread to read. */
     Chunks freeze() {
         GroupSnapshot.Header header = new GroupSnapshot.Header(logNanos, level, hashes, addresses());
-        return GroupSnapshot.of(header, sessions.freeze(), machine.freeze());
+        return GroupSnapshot.of(header, sessions.freeze(level >= FeatureLevel.SESSION_OWNERS), machine.freeze());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.murmuration.consensus.exchange.Request.KeepAlive;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.Response.SessionState;
 import io.murmuration.consensus.session.SessionExpiry;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -38,6 +39,7 @@ final class SessionHandler {
      */
     private record Parked(long origin, KeepAlive request, long entry) {}
 
+    final EndedProcesses ended = new EndedProcesses();
     private final ReplicaContext context;
     private final SessionExpiry keeper;
     private final RenewalRecorder recorder;
@@ -68,6 +70,7 @@ final class SessionHandler {
     void becameLeader() {
         keeper.becameLeader(context.state.sessions(), context.state.renewals(), context.nowNanos());
         recorder.becameLeader();
+        ended.becameLeader();
         early.forEach((session, arrivedNanos) -> {
             keeper.renewed(session, arrivedNanos);
             if (context.state.sessions().isOpen(session)) {
@@ -114,6 +117,14 @@ final class SessionHandler {
 
     /** Proposes to expire the sessions that are due. Called with every tick. */
     void expire(CommandHandler commands) {
+        if (keeper.isLeader() && ended.takeChange(context.nowNanos())) {
+            for (long session : context.state.sessions().ids()) {
+                SessionOwner owner = context.state.sessions().owner(session);
+                if (owner != null && ended.endsSessionOf(owner)) {
+                    keeper.ownerEnded(session);
+                }
+            }
+        }
         long[] due = keeper.due(context.nowNanos());
         while (due.length > 0 && expire(due, commands)) {
             due = keeper.due(context.nowNanos());

@@ -48,6 +48,14 @@ public interface Disk extends AutoCloseable {
      */
     boolean lock(String name) throws IOException;
 
+    /**
+     * Notes the process that holds the lock, until this disk is closed. Returns the one that held
+     * this very lock before and never closed it; 0 if there is none, or if that is not certain.
+     */
+    default long holdAs(long process) throws IOException {
+        return 0;
+    }
+
     /** Returns the free disk space in bytes. */
     long freeBytes() throws IOException;
 

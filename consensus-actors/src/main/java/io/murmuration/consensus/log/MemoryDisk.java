@@ -86,6 +86,7 @@ public final class MemoryDisk implements Disk {
 
     private final String name;
     private final boolean isInHeap;
+    private long holder;
     private final Map<String, Body> files = new TreeMap<>();
     private boolean locked;
     private volatile boolean full;
@@ -126,6 +127,7 @@ public final class MemoryDisk implements Disk {
     synchronized MemoryDisk copy() {
         MemoryDisk copy = new MemoryDisk(name);
         files.forEach((file, body) -> copy.files.put(file, body.copy()));
+        copy.holder = holder;
         return copy;
     }
 
@@ -196,6 +198,14 @@ public final class MemoryDisk implements Disk {
     @Override
     public synchronized void close() {
         locked = false;
+        holder = 0;
+    }
+
+    @Override
+    public synchronized long holdAs(long process) {
+        long former = holder;
+        holder = process;
+        return former;
     }
 
     private Body body(String file) throws IOException {

@@ -51,6 +51,9 @@ public final class NodeDirectory implements AutoCloseable {
     /** The name that is stored; empty if there is none. */
     private String recorded = "";
 
+    private long crashedHolder;
+    private boolean held;
+
     private NodeDirectory(NodeStorage place) {
         this.place = place;
         standing = new Standing.Empty(true);
@@ -145,6 +148,22 @@ public final class NodeDirectory implements AutoCloseable {
             directory.close();
             throw e;
         }
+    }
+
+    /** Notes the process that has the directory open, for {@link #crashedHolder} of the next. */
+    public void heldBy(long process) {
+        try {
+            long former = place.top().holdAs(process);
+            crashedHolder = held ? crashedHolder : former;
+        } catch (IOException e) {
+            // Without the note, sessions end after their TTL. The log reports a failing disk.
+        }
+        held = true;
+    }
+
+    /** Returns the process that ended while it had the directory open; 0 if none is certain. */
+    public long crashedHolder() {
+        return crashedHolder;
     }
 
     /** Returns what the directory says about the node. */

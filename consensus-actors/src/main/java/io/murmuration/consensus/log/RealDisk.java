@@ -7,10 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -46,8 +49,13 @@ public final class RealDisk implements Disk {
      */
     private static final String LOCKED = "murmuration.locked.";
 
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    private static final int MAX_NOTE_BYTES = 256;
+
     private final Path directory;
     private @Nullable FileChannel lockChannel;
+    private @Nullable Path lockFile;
+    private boolean noted;
     private @Nullable Path lockKey;
 
     /** Uses an existing directory. */
@@ -133,7 +141,9 @@ public final class RealDisk implements Disk {
             return false;
         }
         lockKey = key;
-        lockChannel = FileChannel.open(directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        lockChannel = FileChannel.open(
+                directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        lockFile = directory.resolve(name);
         try {
             FileLock lock = lockChannel.tryLock();
             if (lock != null) {
@@ -144,6 +154,29 @@ public final class RealDisk implements Disk {
         }
         close();
         return false;
+    }
+
+    /**
+     * The lock file names its holder, itself and the boot of its machine. So the note is void in a
+     * copy, whose original may still be locked. Only Linux names its boots.
+     */
+    @Override
+    public synchronized long holdAs(long process) throws IOException {
+        if (lockChannel == null || lockFile == null || !Files.isReadable(BOOT_ID)) {
+            return 0;
+        }
+        Object fileKey =
+                Files.readAttributes(lockFile, BasicFileAttributes.class).fileKey();
+        String place = " " + fileKey + " " + Files.readAllLines(BOOT_ID).get(0);
+        ByteBuffer found = ByteBuffer.allocate(MAX_NOTE_BYTES);
+        int length = Math.max(0, lockChannel.read(found, 0));
+        String note = new String(found.array(), 0, length, StandardCharsets.US_ASCII);
+        noted = true;
+        lockChannel
+                .truncate(0)
+                .write(StandardCharsets.US_ASCII.encode(HexFormat.of().toHexDigits(process) + place), 0);
+        boolean same = fileKey != null && note.matches("[0-9a-f]{16}" + Pattern.quote(place));
+        return same ? HexFormat.fromHexDigitsToLong(note, 0, 16) : 0;
     }
 
     @Override
@@ -158,11 +191,12 @@ public final class RealDisk implements Disk {
 
     @Override
     public synchronized void close() throws IOException {
-        try {
-            if (lockChannel != null) {
-                lockChannel.close();
+        try (FileChannel locked = lockChannel) {
+            if (locked != null && noted && locked.isOpen()) {
+                locked.truncate(0);
             }
         } finally {
+            noted = false;
             lockChannel = null;
             if (lockKey != null) {
                 System.getProperties().remove(LOCKED + lockKey);

@@ -52,8 +52,11 @@ public final class FeatureLevel {
     /** Counters of sequential keys can be deleted. */
     public static final int DELETED_COUNTERS = 7;
 
+    /** Snapshots have the owners of sessions. */
+    public static final int SESSION_OWNERS = 8;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = BEGUN_ITEMS;
+    public static final int NEWEST = SESSION_OWNERS;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

@@ -20,6 +20,10 @@ final class Session {
     /** The snapshot after which this copy was made; see {@link SessionTable#freeze}. */
     final long generation;
 
+    /** Set when the session is opened or read; null if only the TTL ends it. */
+    @Nullable
+    SessionOwner owner;
+
     private long ackedBelow = 1;
     private long endSequence = 1;
     private byte[] @Nullable [] ring = {};
@@ -35,6 +39,7 @@ final class Session {
     /** Returns a copy that can be changed independently. */
     Session copy(long forGeneration) {
         Session copy = new Session(id, ttlMillis, lease, forGeneration);
+        copy.owner = owner;
         copy.ackedBelow = ackedBelow;
         copy.endSequence = endSequence;
         copy.ring = ring.clone();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * session a full TTL from its election, less the time that a {@link RenewalRecord} accounts for
  * (S-6).
  *
- * <p>A session may expire later than its TTL, never earlier (S-3). Time during which the leader was
+ * <p>A session may expire later than its TTL, never earlier (S-3), unless its owner has ended. Time during which the leader was
  * paused, or had no majority, does not count. Whether it does is known with the next {@link #due},
  * so renewals take effect then: a session never has more than its TTL left.
  *
@@ -121,6 +121,8 @@ public final class SessionExpiry {
             lostLeadership();
         } else if (input instanceof SessionInput.Opened opened) {
             opened(opened.session(), opened.ttlMillis(), nowNanos);
+        } else if (input instanceof SessionInput.OwnerEnded ended) {
+            ownerEnded(ended.session());
         } else if (input instanceof SessionInput.Closed closed) {
             closed(closed.session());
         } else if (input instanceof SessionInput.Held) {
@@ -204,6 +206,16 @@ public final class SessionExpiry {
         expiry.queuedNanos = expiry.endNanos;
         expiries.put(id, expiry);
         queue.add(expiry);
+    }
+
+    /** The process of a session has ended: it is due now, unless it is renewed first (S-11). */
+    public void ownerEnded(long id) {
+        Expiry expiry = expiries.get(id);
+        if (expiry != null && !expiry.expiring) {
+            taken(new SessionInput.OwnerEnded(id), lastNanos);
+            expiry.closed = true;
+            track(id, expiry.ttlNanos / NANOS_PER_MILLI, 0);
+        }
     }
 
     /** A session was closed or expired. */

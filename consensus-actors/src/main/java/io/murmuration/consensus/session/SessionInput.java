@@ -40,6 +40,9 @@ public sealed interface SessionInput {
      */
     record Renewed(long session, long arrivedNanos) implements SessionInput {}
 
+    /** See {@link SessionExpiry#ownerEnded}. */
+    record OwnerEnded(long session) implements SessionInput {}
+
     /** See {@link SessionExpiry#hold}. */
     record Held() implements SessionInput {}
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   head      1 version, 1   4 sessions   4 window   8 session bytes   8 answer bytes   4 ended
  *             4 how many ended, 8 each of these ids   4 how many sessions
- *   session   8 id   8 TTL in ms   1 lease   8 acknowledged below   4 how many answers
+ *   session   8 id   8 TTL in ms   1 flags: 1 lease, 2 owner   8 acknowledged below   0 or 9 owner
+ *             4 how many answers
  *   answer    4 sequence, from the acknowledged   4 length, -1 = done but not kept   bytes
  * </pre>
  */
@@ -24,6 +25,8 @@ final class SessionSnapshot {
 
     static final int CHUNK_BYTES = 256 << 10;
     private static final int VERSION = 1;
+    private static final int LEASE = 1;
+    private static final int OWNED = 2;
 
     private SessionSnapshot() {}
 
@@ -31,12 +34,14 @@ final class SessionSnapshot {
     static final class Writer implements Chunks {
 
         private final IdMap<Session> sessions;
+        private final boolean withOwners;
         private long @Nullable [] ids;
         private int next;
         private byte[] pending;
         private int taken;
 
-        Writer(Limits limits, IdMap<Session> sessions, long[] ended) {
+        Writer(Limits limits, IdMap<Session> sessions, long[] ended, boolean withOwners) {
+            this.withOwners = withOwners;
             this.sessions = sessions;
             ByteBuffer head = ByteBuffer.allocate(37 + 8 * ended.length);
             head.put((byte) VERSION).putInt(limits.sessions()).putInt(limits.window());
@@ -77,15 +82,21 @@ final class SessionSnapshot {
             return size == 0 ? null : Arrays.copyOf(chunk, size);
         }
 
-        private static byte[] encode(Session session) {
-            long bytes = 29 + session.answerBytes();
+        private byte[] encode(Session session) {
+            SessionOwner owner = withOwners ? session.owner : null;
+            long bytes = 29 + (owner == null ? 0 : SessionOwner.BYTES) + session.answerBytes();
             int answers = 0;
             for (long sequence = session.ackedBelow(); sequence < session.endSequence(); sequence++) {
                 answers += session.answer(sequence) == null ? 0 : 1;
             }
             ByteBuffer encoded = ByteBuffer.allocate(Math.toIntExact(bytes + 8L * answers));
-            encoded.putLong(session.id).putLong(session.ttlMillis).put((byte) (session.lease ? 1 : 0));
-            encoded.putLong(session.ackedBelow()).putInt(answers);
+            encoded.putLong(session.id).putLong(session.ttlMillis);
+            encoded.put((byte) ((session.lease ? LEASE : 0) | (owner == null ? 0 : OWNED)));
+            encoded.putLong(session.ackedBelow());
+            if (owner != null) {
+                owner.write(encoded);
+            }
+            encoded.putInt(answers);
             for (long sequence = session.ackedBelow(); sequence < session.endSequence(); sequence++) {
                 byte[] answer = session.answer(sequence);
                 if (answer != null) {
@@ -155,8 +166,10 @@ final class SessionSnapshot {
 
         private Session session(Limits limits) {
             ByteBuffer fixed = number(25);
-            Session session = new Session(fixed.getLong(), fixed.getLong(), fixed.get() != 0, 0);
+            int flags = fixed.get(2 * Long.BYTES);
+            Session session = new Session(fixed.getLong(), fixed.getLong(), (fixed.get() & LEASE) != 0, 0);
             long ackedBelow = fixed.getLong();
+            session.owner = (flags & OWNED) == 0 ? null : SessionOwner.read(number(SessionOwner.BYTES));
             if (session.id == 0 || session.ttlMillis < 1 || ackedBelow < 1) {
                 throw new IllegalArgumentException(session + " is invalid: acknowledged below " + ackedBelow);
             }

@@ -110,6 +110,11 @@ public final class SessionTable implements SessionView {
      * @param lease whether it is a lease, which has no sequences
      */
     public Opening open(long id, long ttlMillis, boolean lease) {
+        return open(id, ttlMillis, lease, null);
+    }
+
+    /** The same for a session that may have an owner. */
+    public Opening open(long id, long ttlMillis, boolean lease, @Nullable SessionOwner owner) {
         if (id == 0 || ttlMillis < 1) {
             throw new IllegalArgumentException(
                     "invalid session: id " + Long.toHexString(id) + ", TTL " + ttlMillis + " ms");
@@ -123,7 +128,9 @@ public final class SessionTable implements SessionView {
         if (sessions.size() >= limits.sessions()) {
             return Opening.FULL;
         }
-        sessions.put(id, new Session(id, ttlMillis, lease, generation));
+        Session session = new Session(id, ttlMillis, lease, generation);
+        session.owner = owner;
+        sessions.put(id, session);
         leases += lease ? 1 : 0;
         return Opening.OPENED;
     }
@@ -158,6 +165,12 @@ public final class SessionTable implements SessionView {
     @Override
     public boolean isOpen(long id) {
         return sessions.get(id) != null;
+    }
+
+    /** Returns the owner of an open session; null if it has none. */
+    public @Nullable SessionOwner owner(long id) {
+        Session session = sessions.get(id);
+        return session == null ? null : session.owner;
     }
 
     /** Returns whether this is an open lease. */
@@ -280,9 +293,14 @@ public final class SessionTable implements SessionView {
      * copies its answers once, when it is first changed. The reader sorts the sessions.
      */
     public Chunks freeze() {
+        return freeze(false);
+    }
+
+    /** The same, with the owners of sessions if all replicas can read them. */
+    public Chunks freeze(boolean withOwners) {
         generation++;
         latest = NONE;
-        return new SessionSnapshot.Writer(limits, sessions.copy(), ended.oldestFirst());
+        return new SessionSnapshot.Writer(limits, sessions.copy(), ended.oldestFirst(), withOwners);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.transport;
 
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.security.key.Subject;
@@ -25,7 +26,9 @@ final class Incoming implements Connection.Owner {
     private final Connection connection;
     private final long deadlineNanos;
     private final String host;
+    private final SelectionKey key;
     private boolean greeted;
+    private boolean ofObserver;
     private boolean paused;
     private @Nullable Subject peer;
     private boolean owesPong; // a ping arrived while the socket was blocked
@@ -36,6 +39,7 @@ final class Incoming implements Connection.Owner {
         this.shared = shared;
         this.queue = new OutQueue(shared.settings.bounds().answerBytes(), shared.answersWaiting);
         this.connection = new Connection(shared, key, queue, 0, this);
+        this.key = key;
         this.host = hostOf(key);
         this.deadlineNanos = System.nanoTime()
                 + shared.settings.patience().handshakeTimeout().toNanos();
@@ -102,7 +106,8 @@ final class Incoming implements Connection.Owner {
             end("handshake timed out");
             return;
         }
-        long silence = shared.settings.patience().pingInterval().toNanos() * SILENT_INTERVALS;
+        long silence = shared.settings.patience().pingInterval().toNanos()
+                * (ofObserver ? 3 * Outgoing.OBSERVER_PING_FACTOR : SILENT_INTERVALS);
         boolean silent = nowNanos - connection.lastHeardNanos() > silence;
         if (silent && nowNanos - connection.lastProgressNanos() > silence) {
             end("silent for " + silence / 1_000_000 + " ms");
@@ -116,6 +121,9 @@ final class Incoming implements Connection.Owner {
     }
 
     void close() {
+        if (ofObserver) {
+            connection.send(new LinkFrame.Goodbye());
+        }
         connection.close();
     }
 
@@ -128,7 +136,8 @@ final class Incoming implements Connection.Owner {
                 return;
             }
             LinkFrame answer = shared.handshake.answer(greeting);
-            connection.send(answer);
+            ofObserver = greeting.lane() == Lane.OBSERVER.number();
+            connection.send(ofObserver && answer instanceof LinkFrame.Welcome welcome ? forObserver(welcome) : answer);
             if (answer instanceof LinkFrame.Refused refused) {
                 shared.counts.handshakesRefused++;
                 shared.refusals.refused(refused.why(), System.nanoTime());
@@ -147,6 +156,13 @@ final class Incoming implements Connection.Owner {
         } else if (frame instanceof LinkFrame.Refused refused) {
             end("refused: " + refused.why());
         }
+    }
+
+    private LinkFrame forObserver(LinkFrame.Welcome welcome) {
+        return ((SocketChannel) key.channel()).socket().getLocalSocketAddress() instanceof InetSocketAddress local
+                ? new LinkFrame.Welcome(
+                        welcome.version(), welcome.clusterId(), welcome.node(), shared.uid, ObservedPort.text(local))
+                : welcome;
     }
 
     @Override
@@ -196,7 +212,7 @@ final class Incoming implements Connection.Owner {
         transport.left(this);
         if (greeted) {
             transport.exit(id);
-            shared.counts.connectionsLost++;
+            shared.counts.connectionsLost += ofObserver ? 0 : 1;
             SocketShared.LOG.debug("incoming connection closed: why={}", why);
             shared.receiver.closed(id);
         }

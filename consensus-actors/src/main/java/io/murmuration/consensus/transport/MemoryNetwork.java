@@ -6,6 +6,7 @@ import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.consensus.wire.PacketCodec;
+import io.murmuration.membership.member.NodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,7 @@ public final class MemoryNetwork {
     private final Map<Long, Route> connections = new LinkedHashMap<>();
     private final Map<Route, Long> routes = new LinkedHashMap<>();
     private final Set<Route> cuts = new LinkedHashSet<>();
+    private final Set<String> rejected = new LinkedHashSet<>();
     private long serial;
     private long dropped;
 
@@ -53,6 +55,7 @@ public final class MemoryNetwork {
             if (nodes.putIfAbsent(endpoint, transport) != null) {
                 throw new IllegalArgumentException("endpoint " + endpoint + " is in use: give each node its own");
             }
+            rejected.remove(endpoint);
         }
         return transport;
     }
@@ -89,6 +92,28 @@ public final class MemoryNetwork {
     public void healAll() {
         synchronized (lock) {
             cuts.clear();
+            rejected.clear();
+        }
+    }
+
+    /**
+     * Ends all connections from and to an endpoint without a goodbye, and refuses new ones, as a
+     * crash or a firewall does. It lasts until {@link #accept}, or until the endpoint is opened
+     * again.
+     */
+    public void reject(String endpoint) {
+        synchronized (lock) {
+            if (rejected.add(endpoint)) {
+                nodes.values().forEach(node -> node.reportBroken(endpoint));
+                disconnect(endpoint);
+            }
+        }
+    }
+
+    /** Ends the effect of {@link #reject}. */
+    public void accept(String endpoint) {
+        synchronized (lock) {
+            rejected.remove(endpoint);
         }
     }
 
@@ -101,20 +126,20 @@ public final class MemoryNetwork {
 
     private void close(MemoryTransport node) {
         synchronized (lock) {
-            if (!nodes.remove(node.endpoint, node)) {
-                return;
+            if (nodes.remove(node.endpoint, node)) {
+                disconnect(node.endpoint);
             }
-            for (Map.Entry<Long, Route> entry : new ArrayList<>(connections.entrySet())) {
-                Route route = entry.getValue();
-                if (route.from.equals(node.endpoint)) {
-                    connections.remove(entry.getKey());
-                    routes.remove(route);
-                    tell(route.to, receiver -> receiver.closed(entry.getKey()));
-                } else if (route.to.equals(node.endpoint)) {
-                    connections.remove(entry.getKey());
-                    routes.remove(route);
-                    tell(route.from, receiver -> receiver.unreachable(route.to, true, "closed by the peer"));
-                }
+        }
+    }
+
+    private void disconnect(String endpoint) {
+        for (Map.Entry<Long, Route> entry : new ArrayList<>(connections.entrySet())) {
+            Route route = entry.getValue();
+            if (route.from.equals(endpoint) || route.to.equals(endpoint)) {
+                connections.remove(entry.getKey());
+                routes.remove(route);
+                tell(route.to, receiver -> receiver.closed(entry.getKey()));
+                tell(route.from, receiver -> receiver.unreachable(route.to, true, "closed by the peer"));
             }
         }
     }
@@ -134,6 +159,9 @@ public final class MemoryNetwork {
         private final Receiver receiver;
         private final PacketCodec codec = new PacketCodec();
         private volatile boolean open = true;
+        private Map<NodeId, String> observed = Map.of();
+        private Observer observer = (process, refuses) -> {};
+        private long uid;
 
         MemoryTransport(String endpoint, Handshake handshake, Executor owner, Receiver receiver) {
             this.endpoint = endpoint;
@@ -155,6 +183,35 @@ public final class MemoryNetwork {
         }
 
         @Override
+        public void observe(Map<NodeId, String> processes, Observer to) {
+            synchronized (lock) {
+                observed = processes;
+                observer = to;
+            }
+        }
+
+        @Override
+        public void runsAs(long own) {
+            synchronized (lock) {
+                uid = own;
+            }
+        }
+
+        /** Reports the observed processes whose connections lead from or to that endpoint. */
+        private void reportBroken(String broken) {
+            Observer to = observer;
+            observed.forEach((process, at) -> {
+                MemoryTransport subject = nodes.get(at);
+                boolean cut = cuts.contains(new Route(endpoint, at)) || cuts.contains(new Route(at, endpoint));
+                boolean connected = subject != null && subject.uid == process.uid() && !cut;
+                String otherEnd = broken.equals(at) ? endpoint : at;
+                if (connected && (broken.equals(at) || broken.equals(endpoint)) && !rejected.contains(otherEnd)) {
+                    run(mine -> to.broken(process, true));
+                }
+            });
+        }
+
+        @Override
         public void send(String to, Packet packet) {
             byte[] bytes = encode(packet);
             synchronized (lock) {
@@ -162,7 +219,7 @@ public final class MemoryNetwork {
                 MemoryTransport target = nodes.get(to);
                 if (!open || cuts.contains(route)) {
                     dropped++;
-                } else if (target == null) {
+                } else if (target == null || rejected.contains(to) || rejected.contains(endpoint)) {
                     dropped++;
                     run(mine -> mine.unreachable(to, true, "no node has this endpoint"));
                 } else {

@@ -13,6 +13,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class Outgoing implements Connection.Owner {
 
     /** An unused connection is pinged less often, by this factor. */
     static final int IDLE_PING_FACTOR = 10;
+
+    /** The same for the connection of an observer: every ten minutes by default. */
+    static final int OBSERVER_PING_FACTOR = 1_200;
 
     /**
      * After more than {@link #QUICK_LOSSES_MAX} losses in a row, each within this time of
@@ -75,6 +79,8 @@ final class Outgoing implements Connection.Owner {
     private @Nullable SocketChannel dialling;
     private @Nullable Connection connection;
     private @Nullable Subject peer;
+    private @Nullable ObservedPort observed;
+    private @Nullable InetSocketAddress dialled;
     private boolean withoutTls; // the endpoint has no keys, and that is allowed
 
     Outgoing(SocketTransport transport, SocketShared shared, String endpoint, Lane lane, RandomGenerator random) {
@@ -85,6 +91,12 @@ final class Outgoing implements Connection.Owner {
         this.random = random;
         this.queue = new OutQueue(shared.settings.bounds().queueBytes());
         this.notices = new CommitNotices(shared.loop, this::sendNow);
+    }
+
+    /** Makes this lane keep a connection without packets, and report to {@code port} only. */
+    void observe(ObservedPort port) {
+        observed = port;
+        sweep(System.nanoTime());
     }
 
     /** Sends or queues a packet of this lane. */
@@ -145,7 +157,12 @@ final class Outgoing implements Connection.Owner {
                 }
             }
             case OPEN -> sweepOpen(nowNanos);
-            case IDLE, WAITING, CLOSED -> {}
+            case IDLE -> {
+                if (observed != null && observed.dials(nowNanos)) {
+                    dial();
+                }
+            }
+            case WAITING, CLOSED -> {}
         }
     }
 
@@ -171,9 +188,13 @@ final class Outgoing implements Connection.Owner {
                 fail(otherName, false);
             } else if (!known || foreign != null) {
                 fail(known ? String.valueOf(foreign) : "unsupported protocol version " + welcome.version(), false);
+            } else if (observed != null && !observed.welcomed(welcome, Objects.requireNonNull(dialled))) {
+                fail("another process, or at another address", false);
             } else {
                 opened();
             }
+        } else if (frame instanceof LinkFrame.Goodbye && observed != null) {
+            observed.provesNothing();
         } else if (frame instanceof LinkFrame.Identify identify) {
             String foreign = shared.handshake.foreign(identify.clusterId());
             if (foreign != null) {
@@ -230,11 +251,15 @@ final class Outgoing implements Connection.Owner {
             since = current.lastProgressNanos() - since > 0 ? current.lastProgressNanos() : since;
             if (nowNanos - since > shared.settings.patience().silenceLimit().toNanos()) {
                 current.close();
+                if (observed != null) {
+                    observed.provesNothing();
+                }
                 lost("silent for " + shared.settings.patience().silenceLimit().toMillis() + " ms");
                 return;
             }
         }
-        long interval = shared.settings.patience().pingInterval().toNanos() * (isUsed ? 1 : IDLE_PING_FACTOR);
+        int factor = observed != null ? OBSERVER_PING_FACTOR : IDLE_PING_FACTOR;
+        long interval = shared.settings.patience().pingInterval().toNanos() * (isUsed ? 1 : factor);
         if (!pinged && nowNanos - pingNanos >= interval && current.sendPing()) {
             pinged = true;
             pingNanos = nowNanos;
@@ -247,6 +272,11 @@ final class Outgoing implements Connection.Owner {
         long mine = ++attempt;
         deadlineNanos =
                 System.nanoTime() + shared.settings.patience().connectTimeout().toNanos();
+        InetSocketAddress pinned = observed == null ? null : observed.pinned();
+        if (pinned != null) {
+            resolved(mine, pinned, null);
+            return;
+        }
         Endpoints.resolve(endpoint, turn).whenComplete((address, failure) -> {
             if (shared.loop.isCurrent()) {
                 resolved(mine, address, failure);
@@ -267,6 +297,7 @@ final class Outgoing implements Connection.Owner {
         try {
             SocketChannel channel = SocketChannel.open();
             dialling = channel;
+            dialled = address;
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             SelectionKey key = shared.loop.register(channel, SelectionKey.OP_CONNECT, this::connectable);
             if (channel.connect(address)) {
@@ -357,7 +388,9 @@ final class Outgoing implements Connection.Owner {
         shared.counts.connectionsOpened++;
         shared.counts.outgoing++;
         SocketShared.LOG.debug("connected: endpoint={} lane={}", endpoint, lane);
-        shared.outages.reached(endpoint);
+        if (observed == null) {
+            shared.outages.reached(endpoint);
+        }
         current.handshakeDone();
     }
 
@@ -367,6 +400,14 @@ final class Outgoing implements Connection.Owner {
      */
     private void lost(String why) {
         leave();
+        if (observed != null) {
+            state = State.IDLE;
+            if (observed.lost(System.nanoTime())) {
+                probes = PROBES;
+                dial();
+            }
+            return;
+        }
         shared.counts.connectionsLost++;
         dropRequests();
         SocketShared.LOG.debug("connection lost: endpoint={} lane={} why={}", endpoint, lane, why);
@@ -400,6 +441,14 @@ final class Outgoing implements Connection.Owner {
         withoutTls = false;
         turn += state == State.DIALLING ? 1 : 0;
         abandon();
+        if (observed != null) {
+            probes = observed.failed(refused, System.nanoTime()) ? Math.max(0, probes - 1) : 0;
+            if (probes == 0) {
+                observed.provesNothing();
+            }
+            waitToDial(probes > 0);
+            return;
+        }
         shared.counts.dialsFailed += wasOpen ? 0 : 1;
         shared.counts.connectionsLost += wasOpen ? 1 : 0;
         dropRequests();

@@ -33,6 +33,10 @@ final class SocketShared {
     final Outages outages = new Outages();
     final TransportCounts counts = new TransportCounts();
     final int maxFrameBytes = PacketCodec.MAX_BYTES;
+
+    /** The uid of this process; 0 until it is known. */
+    long uid;
+
     private @Nullable TlsBuffers tls;
 
     SocketShared(EventLoop loop, SocketSettings settings, Transport.Receiver receiver) {

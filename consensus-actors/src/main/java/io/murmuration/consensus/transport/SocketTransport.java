@@ -3,6 +3,7 @@ package io.murmuration.consensus.transport;
 import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.membership.member.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -12,7 +13,10 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -38,6 +42,7 @@ public final class SocketTransport implements Transport {
     private final RandomGenerator random = new SplittableRandom();
     private final KnownEndpoints<@Nullable Outgoing[]> peers = new KnownEndpoints<>(SocketTransport::areIdle);
     private final List<Incoming> incoming = new ArrayList<>();
+    private final Map<Map.Entry<NodeId, String>, Outgoing> observed = new HashMap<>();
     private @Nullable Slot[] slots = new Slot[16];
     private long serial;
     private boolean open = true;
@@ -128,6 +133,27 @@ public final class SocketTransport implements Transport {
         for (Incoming connection : incoming) {
             connection.identify(frame);
         }
+    }
+
+    @Override
+    public void observe(Map<NodeId, String> processes, Observer observer) {
+        for (Map.Entry<NodeId, String> process : List.copyOf(observed.keySet())) {
+            if (!processes.entrySet().contains(process)) {
+                Objects.requireNonNull(observed.remove(process)).close();
+            }
+        }
+        processes.forEach((process, at) -> {
+            if (open && !observed.containsKey(Map.entry(process, at))) {
+                Outgoing lane = new Outgoing(this, shared, at, Lane.OBSERVER, random);
+                observed.put(Map.entry(process, at), lane);
+                lane.observe(new ObservedPort(process, observer, System.nanoTime()));
+            }
+        });
+    }
+
+    @Override
+    public void runsAs(long uid) {
+        shared.uid = uid;
     }
 
     @Override
@@ -227,6 +253,7 @@ public final class SocketTransport implements Transport {
         for (Incoming connection : incoming) {
             connection.close();
         }
+        observe(Map.of(), (process, refuses) -> {});
         peers.clear();
         incoming.clear();
     }
@@ -300,6 +327,7 @@ public final class SocketTransport implements Transport {
                 }
             }
         }
+        observed.values().forEach(lane -> lane.sweep(nowNanos));
         for (Incoming connection : List.copyOf(incoming)) {
             connection.sweep(nowNanos);
         }

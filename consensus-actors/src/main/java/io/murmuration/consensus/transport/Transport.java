@@ -1,7 +1,9 @@
 package io.murmuration.consensus.transport;
 
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.membership.member.NodeId;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -40,6 +42,24 @@ public interface Transport extends AutoCloseable {
          */
         void unreachable(String endpoint, boolean refused, String why);
     }
+
+    /** Learns of processes that may have crashed. */
+    @FunctionalInterface
+    interface Observer {
+
+        /**
+         * A connection with exactly this process has ended without a goodbye.
+         *
+         * @param refuses whether its port has refused twice since then
+         */
+        void broken(NodeId process, boolean refuses);
+    }
+
+    /** Keeps an idle connection with these processes at their endpoints, and with no others. */
+    default void observe(Map<NodeId, String> processes, Observer observer) {}
+
+    /** Sets the uid that observers of this process are told. */
+    default void runsAs(long uid) {}
 
     /** Returns the endpoint at which others reach this node: host:port, or an Akka address. */
     String endpoint();

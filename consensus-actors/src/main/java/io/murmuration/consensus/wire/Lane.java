@@ -12,7 +12,9 @@ public enum Lane {
     /** Parts of snapshots. */
     BULK(2),
     /** Requests and responses. */
-    CLIENT(3);
+    CLIENT(3),
+    /** No packets: the end of the connection shows the end of the process. */
+    OBSERVER(4);
 
     private final int number;
 

@@ -22,6 +22,7 @@ public final class LinkCodec {
     private static final int WELCOME = 2;
     private static final int REFUSED = 3;
     private static final int IDENTIFY = 4;
+    private static final int GOODBYE = 5;
 
     private final PacketWriter writer = new PacketWriter();
 
@@ -55,9 +56,10 @@ public final class LinkCodec {
         reader.check(reader.u1() == LINK, "not a connection frame");
         return switch (reader.u1()) {
             case GREETING -> readGreeting(reader);
-            case WELCOME -> new LinkFrame.Welcome(reader.u1(), reader.i8(), reader.text());
+            case WELCOME -> readWelcome(reader);
             case REFUSED -> new LinkFrame.Refused(reader.text());
             case IDENTIFY -> new LinkFrame.Identify(reader.i8());
+            case GOODBYE -> new LinkFrame.Goodbye();
             default -> null;
         };
     }
@@ -66,6 +68,15 @@ public final class LinkCodec {
         in.check(in.i4() == MAGIC, "the peer does not speak this protocol");
         return new LinkFrame.Greeting(
                 in.u1(), in.u1(), in.u1(), in.text(), in.i8(), in.text(), in.text(), in.hasMore() && in.flag());
+    }
+
+    private static LinkFrame readWelcome(PacketReader in) {
+        int version = in.u1();
+        long clusterId = in.i8();
+        String node = in.text();
+        return in.hasMore()
+                ? new LinkFrame.Welcome(version, clusterId, node, in.i8(), in.text())
+                : new LinkFrame.Welcome(version, clusterId, node);
     }
 
     private static void write(LinkFrame frame, PacketWriter out) {
@@ -88,6 +99,12 @@ public final class LinkCodec {
             out.u1(welcome.version());
             out.i8(welcome.clusterId());
             out.text(welcome.node());
+            if (!welcome.address().isEmpty()) {
+                out.i8(welcome.uid());
+                out.text(welcome.address());
+            }
+        } else if (frame instanceof LinkFrame.Goodbye) {
+            out.u1(GOODBYE);
         } else if (frame instanceof LinkFrame.Refused refused) {
             out.u1(REFUSED);
             out.text(refused.why());

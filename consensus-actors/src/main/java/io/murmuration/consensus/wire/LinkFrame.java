@@ -41,8 +41,19 @@ public sealed interface LinkFrame {
      * The answer to a greeting that is accepted.
      *
      * @param version in which packets are written from now on, in both directions
+     * @param uid of the sender's process, for an observer; else 0
+     * @param address of the sender's end of the connection, for an observer; else empty
      */
-    record Welcome(int version, long clusterId, String node) implements LinkFrame {}
+    record Welcome(int version, long clusterId, String node, long uid, String address) implements LinkFrame {
+
+        /** The answer to anybody but an observer. */
+        public Welcome(int version, long clusterId, String node) {
+            this(version, clusterId, node, 0, "");
+        }
+    }
+
+    /** Tells an observer that the port closes although the process may run on. */
+    record Goodbye() implements LinkFrame {}
 
     /** Refuses the connection; the sender closes it. */
     record Refused(String why) implements LinkFrame {}

@@ -21,6 +21,7 @@ import io.murmuration.consensus.exchange.Request.Query;
 import io.murmuration.consensus.exchange.Request.RemoveReplica;
 import io.murmuration.consensus.exchange.Request.Reseat;
 import io.murmuration.consensus.exchange.Request.TransferLeader;
+import io.murmuration.consensus.session.SessionOwner;
 import java.util.List;
 
 /** Encodes the requests of clients. The frequent kinds are checked first. */
@@ -70,7 +71,9 @@ final class RequestCodec {
             case WireNumbers.QUERY -> new Query(id, ValueCodec.readMode(in), in.bytes());
             case WireNumbers.KEEP_ALIVE -> new KeepAlive(id, in.longs());
             case WireNumbers.ACK_WATCH -> new AckWatch(id, in.i8());
-            case WireNumbers.OPEN_SESSION -> new OpenSession(id, in.i8(), in.i8(), in.flag());
+            case WireNumbers.OPEN_SESSION ->
+                new OpenSession(
+                        id, in.i8(), in.i8(), in.flag(), in.hasMore() ? new SessionOwner(in.i8(), in.flag()) : null);
             case WireNumbers.CLOSE_SESSION -> new CloseSession(id, in.i8());
             case WireNumbers.DESCRIBE_SESSION -> new DescribeSession(id, in.i8());
             case WireNumbers.LIST_SESSIONS -> new ListSessions(id);
@@ -146,6 +149,10 @@ final class RequestCodec {
             out.i8(open.session());
             out.i8(open.ttlMillis());
             out.flag(open.lease());
+            if (open.owner() != null) {
+                out.i8(open.owner().process());
+                out.flag(open.owner().endsOnCrash());
+            }
         } else if (request instanceof CloseSession close) {
             out.i8(close.session());
         } else if (request instanceof DescribeSession describe) {

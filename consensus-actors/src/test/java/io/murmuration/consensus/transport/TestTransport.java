@@ -1,8 +1,10 @@
 package io.murmuration.consensus.transport;
 
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.membership.member.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,6 +23,8 @@ final class TestTransport implements AutoCloseable {
     record Closed(long connection) implements Told {}
 
     record Unreachable(String endpoint, boolean refused, String why) implements Told {}
+
+    record Broken(NodeId process, boolean refuses) implements Told {}
 
     private static final long DEADLINE_SECONDS = 30;
 
@@ -88,6 +92,19 @@ final class TestTransport implements AutoCloseable {
             transport.identify(clusterId);
             return true;
         });
+    }
+
+    void runsAs(NodeId process) {
+        loop.execute(() -> transport.runsAs(process.uid()));
+    }
+
+    void observe(Map<NodeId, String> processes) {
+        loop.execute(() -> transport.observe(processes, (process, refuses) -> told.add(new Broken(process, refuses))));
+    }
+
+    /** Closes all sockets without a word, as the operating system does after a crash. */
+    void crash() {
+        loop.shutdown();
     }
 
     TransportStats stats() {

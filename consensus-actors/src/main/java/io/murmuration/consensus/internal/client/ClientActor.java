@@ -22,11 +22,13 @@ import io.murmuration.consensus.client.ClientEffects;
 import io.murmuration.consensus.client.ClientSettings;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Handshake;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,6 +56,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                     Cancel,
                     Endpoints,
                     Identify,
+                    RunsAs,
+                    ObservePorts,
                     OpenSession,
                     Run,
                     AsUser,
@@ -77,9 +81,19 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** A request to a group. The future is completed on the actor's thread. */
     public record Call(long group, Ask ask, long withinNanos, CompletableFuture<Response> answer) implements Command {}
 
-    /** Opens a session. Its handle receives each change of the session's state. */
-    public record OpenSession(long group, long ttlMillis, long deadlineNanos, CompletableFuture<Session> answer)
-            implements Command {}
+    /**
+     * Opens a session. Its handle receives each change of the session's state.
+     *
+     * @param endsOnCrash whether it ends when this node's port refuses, whatever the settings say
+     */
+    public record OpenSession(
+            long group, long ttlMillis, boolean endsOnCrash, long deadlineNanos, CompletableFuture<Session> answer)
+            implements Command {
+
+        public OpenSession(long group, long ttlMillis, long deadlineNanos, CompletableFuture<Session> answer) {
+            this(group, ttlMillis, false, deadlineNanos, answer);
+        }
+    }
 
     /** Starts a watch. */
     public record Watch(long group, WatchSpec spec, WatchHandle handle, boolean atLeader) implements Command {}
@@ -104,6 +118,12 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     /** Sets the cluster of this node. */
     public record Identify(long clusterId) implements Command {}
+
+    /** Sets the process that owns the sessions of this node. */
+    public record RunsAs(long process) implements Command {}
+
+    /** See {@link Transport#observe}. */
+    public record ObservePorts(Map<NodeId, String> processes, Transport.Observer observer) implements Command {}
 
     /** Responses from an endpoint. */
     record Answers(String endpoint, List<Packet> packets) implements Command {}
@@ -180,6 +200,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private List<String> endpoints = List.of();
     private String waiting = "";
+    private long process;
     private boolean stopping;
     private long nextTickNanos;
 
@@ -211,6 +232,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 .onMessage(Cancel.class, this::onCancel)
                 .onMessage(Endpoints.class, this::onEndpoints)
                 .onMessage(Identify.class, this::onIdentify)
+                .onMessage(RunsAs.class, this::onRunsAs)
+                .onMessage(ObservePorts.class, this::onObservePorts)
                 .onMessage(Waiting.class, this::onWaiting)
                 .onMessage(Release.class, this::onRelease)
                 .onMessage(Drop.class, this::onDrop)
@@ -356,6 +379,26 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private Behavior<Command> onIdentify(Identify identify) {
         transport.identify(identify.clusterId());
         return this;
+    }
+
+    private Behavior<Command> onRunsAs(RunsAs runs) {
+        process = runs.process();
+        return this;
+    }
+
+    private Behavior<Command> onObservePorts(ObservePorts observe) {
+        transport.observe(observe.processes(), observe.observer());
+        return this;
+    }
+
+    /** Adds this process to a request for a session: it may have been unknown at the call. */
+    private Request withOwner(Request request) {
+        return request instanceof Request.OpenSession open && open.owner() != null
+                ? open.ownedBy(
+                        process == 0
+                                ? null
+                                : new SessionOwner(process, open.owner().endsOnCrash()))
+                : request;
     }
 
     private Behavior<Command> onRelease(Release release) {
@@ -528,7 +571,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         void openSession(OpenSession open, long now) {
             CompletableFuture<Response> answer = new CompletableFuture<>();
             starting = answer;
-            ClientCore.Opening opening = core.openSession(open.ttlMillis(), now + open.deadlineNanos(), now);
+            SessionOwner owner =
+                    caller != null ? null : new SessionOwner(0, open.endsOnCrash() || settings.endsSessionsOnCrash());
+            ClientCore.Opening opening = core.openSession(open.ttlMillis(), owner, now + open.deadlineNanos(), now);
             Session handle = new Session(
                     id, opening.session(), Duration.ofMillis(open.ttlMillis()), client, runtime.nanoClock());
             sessions.put(opening.session(), handle);
@@ -601,7 +646,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         @Override
         public void send(String endpoint, Request request) {
             transport.send(
-                    endpoint, new Packet.Ask(id, caller == null ? request : new Request.AsUser(caller, request)));
+                    endpoint,
+                    new Packet.Ask(id, caller == null ? withOwner(request) : new Request.AsUser(caller, request)));
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Histogram;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.client.ClientFuture;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.internal.client.SharedSession;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,6 +38,7 @@ public final class RecipeClient {
     private final GroupClient groupClient;
     private final CoordinationSettings.LockHolding settings;
     private final SharedSession session;
+    private final SharedSession consumers;
     private final Supplier<String> node;
     private final RunningCode code;
     final Counts counts = new Counts();
@@ -55,6 +58,7 @@ public final class RecipeClient {
         this.groupClient = groupClient;
         this.settings = settings;
         this.session = session;
+        this.consumers = new SharedSession(this::openForConsumers, session.ttl());
         this.node = node;
         this.code = code;
     }
@@ -84,6 +88,27 @@ public final class RecipeClient {
     /** Returns the session of requests that name none; opens one if there is none. */
     public CompletionStage<Session> session() {
         return session.get();
+    }
+
+    /**
+     * Returns the session of the consumers of queues. A refusing port always ends it: an item may
+     * be delivered twice anyway.
+     */
+    public CompletionStage<Session> consumerSession() {
+        return consumers.get();
+    }
+
+    private CompletionStage<Session> openForConsumers(Duration ttl) {
+        CompletableFuture<Session> answer = new ClientFuture<>();
+        groupClient
+                .client()
+                .accept(new ClientActor.OpenSession(
+                        groupClient.group(),
+                        ttl.toMillis(),
+                        true,
+                        groupClient.deadline().toNanos(),
+                        answer));
+        return answer;
     }
 
     /** Opens a session that nobody else uses. The caller has to end it. */

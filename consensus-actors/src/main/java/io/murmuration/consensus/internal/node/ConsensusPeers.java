@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -72,6 +73,14 @@ final class ConsensusPeers {
                             endpoints.put(nodeAdvertisement.replicaId(), nodeAdvertisement.endpoint()));
         }
         return Collections.unmodifiableMap(endpoints);
+    }
+
+    /** Returns the processes whose data directories are locked by their successors. */
+    static Set<Long> replaced(List<DiscoveredNode> discoveredNodes) {
+        Set<Long> processes = new TreeSet<>();
+        discoveredNodes.forEach(node -> processes.add(node.nodeAdvertisement().former()));
+        processes.remove(0L);
+        return processes;
     }
 
     /** Returns the endpoints of other live members that advertise this replica. */

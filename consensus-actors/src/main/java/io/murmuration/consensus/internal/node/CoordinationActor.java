@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -32,6 +33,7 @@ import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
@@ -42,7 +44,9 @@ import io.murmuration.membership.MembershipUpdate;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.membership.member.NodeId;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -75,6 +79,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                     Listen,
                     Unlisten,
                     Viewed,
+                    Observes,
                     FoundingArrived,
                     Described,
                     ReplicaHostCommand,
@@ -98,6 +103,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     /** An update from membership. */
     record Viewed(MembershipUpdate update) implements Command {}
+
+    /** The members that this node observes. */
+    record Observes(List<NodeId> subjects) implements Command {}
 
     record FoundingArrived(FoundingMessage message) implements Command {}
 
@@ -133,6 +141,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final Premises environment;
     private final Surroundings runtime;
     private final Membership membership;
+    private final ObservedMembers observed;
     private final Set<ListenerQueue> listeners = new LinkedHashSet<>();
     private final List<CompletableFuture<Joined>> waitingForStart = new ArrayList<>();
     private final List<Replicated<?, ?>> pendingGroups = new ArrayList<>();
@@ -140,6 +149,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final ArrayDeque<LongConsumer> bootstrapResults = new ArrayDeque<>();
 
     private boolean started;
+    private @Nullable NodeId self;
     private @Nullable MembershipView view;
     private @Nullable NodeDirectory directory;
     private @Nullable Transport transport;
@@ -180,6 +190,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         this.environment = environment;
         runtime = Surroundings.of(context.getSystem());
         membership = Membership.get(context.getSystem());
+        observed = new ObservedMembers(membership, client);
     }
 
     @Override
@@ -195,10 +206,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                     return this;
                 })
                 .onMessage(Viewed.class, this::onViewed)
+                .onMessage(Observes.class, this::onObserves)
                 .onMessage(FoundingArrived.class, this::onFoundingArrived)
                 .onMessage(Described.class, this::onDescribed)
                 .onMessage(ReplicaHostCommand.class, this::onReplicaHostCommand)
                 .onMessageEquals(Wake.TICK, this::onTick)
+                .onSignal(PostStop.class, signal -> onPostStop())
                 .build();
     }
 
@@ -231,6 +244,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 .subscriptions()
                 .tell(MembershipSubscription.Subscribe.create(
                         getContext().messageAdapter(MembershipUpdate.class, Viewed::new)));
+        observed.start(getContext().getSelf());
         wantTick();
         if (settings.role() == CoordinationSettings.Role.CLIENT) {
             return;
@@ -307,9 +321,33 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             view = snapshot.view();
         } else if (viewed.update() instanceof MembershipUpdate.Changed changed && before != null) {
             view = before.apply(changed.event());
+            if (replicaHost != null
+                    && changed.event() instanceof MembershipEvent.MemberFailed failed
+                    && failed.evidence().refused()) {
+                replicaHost.tellStore(new RaftActor.Crashed(
+                        SessionOwner.processOf(failed.member().id())));
+            }
         }
         refresh();
         return this;
+    }
+
+    private Behavior<Command> onObserves(Observes observes) {
+        observed.subjects(observes.subjects());
+        if (view != null) {
+            observed.update(view);
+        }
+        return this;
+    }
+
+    /** Tells observers, leaders and the next holder of the directory which process this is. */
+    private void runAs(NodeId id) {
+        if (transport != null && directory != null && !id.equals(self)) {
+            self = id;
+            transport.runsAs(id.uid());
+            directory.heldBy(SessionOwner.processOf(id));
+            client.tell(new ClientActor.RunsAs(SessionOwner.processOf(id)));
+        }
     }
 
     /** Asks where the replicas are, if it is time. */
@@ -417,6 +455,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (seen == null || !failure.isEmpty()) {
             return;
         }
+        seen.member(seen.self()).ifPresent(member -> runAs(member.id()));
+        observed.update(seen);
         List<DiscoveredNode> discoveredNodes = ConsensusPeers.of(seen);
         if (settings.role() == CoordinationSettings.Role.VOTER) {
             startBootstrap(seen);
@@ -455,6 +495,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                     ConsensusPeers.replicas(seen, cluster),
                     ConsensusPeers.rivals(seen, discoveredNodes, cluster, hosts.replicaId()),
                     ConsensusPeers.members(seen));
+            hosts.tellStore(new RaftActor.Replaced(ConsensusPeers.replaced(discoveredNodes)));
         }
         List<String> known =
                 ConsensusPeers.endpoints(seen, discoveredNodes, cluster, hosts == null ? List.of() : hosts.endpoints());
@@ -520,7 +561,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (given != null) {
             advertisedActive = hosts != null && hosts.isActive();
             NodeAdvertisement published = advertisedActive || given.state() != NodeAdvertisement.State.INITIALISED
-                    ? given
+                    ? given.after(advertisedActive ? directory().crashedHolder() : 0)
                     : given.withoutReplica();
             membership.updateEndpoint(NodeAdvertisement.ENDPOINT, published.text());
         }
@@ -689,6 +730,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         client.tell(new ClientActor.Drop());
         ShutdownSequence.handOver(
                 getContext(), ended, replicaHost, List.of(this::closeTransport, this::closeDirectory));
+        return this;
+    }
+
+    /** Says goodbye to observers: code of the application may run on without the actor system. */
+    private Behavior<Command> onPostStop() {
+        closeTransport();
         return this;
     }
 

@@ -52,6 +52,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -74,6 +75,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     Closed,
                     Unreachable,
                     Located,
+                    Crashed,
+                    Replaced,
                     Durable,
                     LogFailed,
                     Opened,
@@ -105,6 +108,12 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
      * @param members how this node sees the members, for the status
      */
     record Located(Map<Long, String> endpoints, List<String> rivals, SeenMembers members) implements Command {}
+
+    /** See {@link GroupReplica#crashed}. */
+    record Crashed(long process) implements Command {}
+
+    /** See {@link GroupReplica#replaced}. */
+    record Replaced(Set<Long> processes) implements Command {}
 
     /** A write is on disk. */
     record Durable(StorageAppend append) implements Command {}
@@ -275,6 +284,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                 .onMessage(Closed.class, this::onClosed)
                 .onMessage(Unreachable.class, this::onUnreachable)
                 .onMessage(Located.class, this::onLocated)
+                .onMessage(Crashed.class, this::onCrashed)
+                .onMessage(Replaced.class, this::onReplaced)
                 .onMessage(LogFailed.class, this::onLogFailed)
                 .onMessage(Opened.class, this::onOpened)
                 .onMessage(PartRead.class, this::onPartRead)
@@ -406,6 +417,16 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         located = changed.endpoints();
         members = changed.members();
         identity.rivals(changed.rivals());
+        return this;
+    }
+
+    private Behavior<Command> onCrashed(Crashed crashed) {
+        replica.crashed(crashed.process(), runtime.nowNanos());
+        return this;
+    }
+
+    private Behavior<Command> onReplaced(Replaced replaced) {
+        replica.replaced(replaced.processes());
         return this;
     }
 

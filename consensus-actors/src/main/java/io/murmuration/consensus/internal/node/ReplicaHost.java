@@ -635,6 +635,14 @@ final class ReplicaHost {
         }
     }
 
+    /** Sends a message to the replica of the store, if there is one. */
+    void tellStore(RaftActor.Command command) {
+        HostedReplica store = replicas.get(GroupId.of(Coordination.STORE));
+        if (store != null) {
+            store.actor.tell(command);
+        }
+    }
+
     private void tellLocated(HostedReplica each) {
         each.actor.tell(new RaftActor.Located(located, each.replica == replicaId ? rivals : List.of(), members));
     }

@@ -15,6 +15,7 @@ import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.client.ClientCore;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.lab.simulation.Violation;
@@ -198,10 +199,14 @@ final class ClientWorkload {
     }
 
     /** Opens a session for lock requests; returns its id. */
-    long openForLocks(long ttlMillis, LockRequests.Reply reply) {
+    long openForLocks(long ttlMillis, boolean endsOnCrash, LockRequests.Reply reply) {
         long now = client.localNanos();
         long deadline = deadline(now);
-        ClientCore.Opening opening = client.core().openSession(ttlMillis, deadline, now);
+        ClientCore.Opening opening =
+                client.core().openSession(ttlMillis, new SessionOwner(client.process(), endsOnCrash), deadline, now);
+        if (endsOnCrash) {
+            client.endsOnCrash(opening.session());
+        }
         started(opening.call(), Kind.LOCK, -1, 0, deadline);
         lockRequests.expect(opening.call(), reply);
         return opening.session();

@@ -43,7 +43,7 @@ final class LockWorkload {
         this.clientWorkload = clientWorkload;
         random = cluster.simulation().random("locks/" + clientWorkload.clientName());
         generator = new LockGenerator(clientWorkload.clientName(), random);
-        session = new OwnSession(clientWorkload);
+        session = new OwnSession(clientWorkload, cluster.plan().has(StackPlan.Feature.ENDS_ON_CRASH));
     }
 
     void run(ClientCore core, long now) {
@@ -109,6 +109,9 @@ final class LockWorkload {
                 relies = true;
                 reliedOn.merge(ticket(), 1, Integer::sum);
                 cluster.oracle().locks().told(ticket(), acquisition().token());
+                if (clientWorkload.client().mayEndEarly(request().session())) {
+                    stopRelying();
+                }
             }
             if (acquisition().hasLimit()) {
                 long left = Math.max(0, acquisition().holdUntilNanos() - nowNanos());
@@ -183,7 +186,12 @@ final class LockWorkload {
      */
     void removed(long ticket) {
         for (Hold hold : holds) {
-            if (hold.ticket() == ticket && !hold.isValid()) {
+            // A holder that was taken for crashed does not know; only its token is void.
+            if (hold.ticket() == ticket
+                    && (!hold.isValid()
+                            || clientWorkload
+                                    .client()
+                                    .mayEndEarly(hold.request().session()))) {
                 hold.stopRelying();
             }
         }

@@ -11,11 +11,17 @@ final class OwnSession {
 
     private final ClientWorkload clientWorkload;
     private final List<Runnable> waiting = new ArrayList<>();
+    private final boolean endsOnCrash;
     private long id;
     private boolean open;
 
     OwnSession(ClientWorkload clientWorkload) {
+        this(clientWorkload, false);
+    }
+
+    OwnSession(ClientWorkload clientWorkload, boolean endsOnCrash) {
         this.clientWorkload = clientWorkload;
+        this.endsOnCrash = endsOnCrash;
     }
 
     /** Returns its id, or 0 if it is not open. */
@@ -31,7 +37,7 @@ final class OwnSession {
         }
         waiting.add(then);
         if (id == 0) {
-            id = clientWorkload.openForLocks(ttlMillis, new LockRequests.Reply() {
+            id = clientWorkload.openForLocks(ttlMillis, endsOnCrash, new LockRequests.Reply() {
                 @Override
                 public void done(byte[] body) {
                     // It may have been lost in the meantime.

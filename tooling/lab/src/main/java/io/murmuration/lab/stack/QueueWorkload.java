@@ -39,7 +39,7 @@ final class QueueWorkload implements RecipeWorkload {
         this.cluster = cluster;
         this.clientWorkload = clientWorkload;
         random = cluster.simulation().random("queues/" + clientWorkload.clientName());
-        session = new OwnSession(clientWorkload);
+        session = new OwnSession(clientWorkload, true);
     }
 
     @Override

@@ -56,6 +56,8 @@ final class StackClient implements Simulation.Target, ClientEffects, SimulatedPr
     private ClientCore core;
     private ClientWorkload clientWorkload;
     private int life;
+    private int takenForCrashedIn = -1;
+    private final Set<Long> endOnCrash = new TreeSet<>();
     private long sleepsUntil;
     private boolean dead;
 
@@ -278,6 +280,24 @@ final class StackClient implements Simulation.Target, ClientEffects, SimulatedPr
         }
     }
 
+    /** Returns the number of the present process, as the owner of sessions. */
+    long process() {
+        return (long) place() << 32 | life;
+    }
+
+    void takenForCrashed() {
+        takenForCrashedIn = life;
+    }
+
+    void endsOnCrash(long session) {
+        endOnCrash.add(session);
+    }
+
+    /** Returns whether a session may end while this client relies on it. */
+    boolean mayEndEarly(long session) {
+        return takenForCrashedIn == life && endOnCrash.contains(session);
+    }
+
     /** Called when the group has just ended a session of this client. */
     void sessionEnded(long session) {
         Held held = sessions.get(session);
@@ -285,6 +305,10 @@ final class StackClient implements Simulation.Target, ClientEffects, SimulatedPr
             return;
         }
         long left = core.validUntil(session) - localNanos();
+        if (left > 0 && mayEndEarly(session)) {
+            cluster.tally().add(Count.SESSIONS_ENDED_EARLY);
+            return;
+        }
         Invariant.SESSION_TIME.require(
                 left <= 0,
                 () -> name + " relies on session " + Long.toHexString(session) + " for another " + left

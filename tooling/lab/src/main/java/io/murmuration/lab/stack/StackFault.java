@@ -36,14 +36,19 @@ enum StackFault implements Fault.Kind {
     /** A machine loses power, and the unsynced writes are torn. */
     TORN_WRITE,
     /** A disk does not respond for some time. */
-    DISK_STALL;
+    DISK_STALL,
+    /**
+     * A firewall resets all connections of a client that runs on, and at worst membership takes
+     * that for a crash.
+     */
+    FIREWALL;
 
     @Override
     public long maxMillis(SplittableRandom random) {
         return switch (this) {
             case KILL -> random.nextBoolean() ? 60 : 1_200;
             case PAUSE, DISK_STALL -> 900;
-            case CONNECTIONS_BREAK, WALL_JUMP, CLIENT_KILL -> 20;
+            case CONNECTIONS_BREAK, WALL_JUMP, CLIENT_KILL, FIREWALL -> 20;
             case CLIENT_PAUSE, PARTITION -> 2_500;
             default -> 1_500;
         };

@@ -67,7 +67,8 @@ final class StackFaults implements Simulation.Target {
 
     /** Chooses the affected process: the leader in half of the cases. */
     private @Nullable SimulatedProcess victim(Fault<StackFault> fault) {
-        boolean ofClient = fault.kind() == StackFault.CLIENT_PAUSE || fault.kind() == StackFault.CLIENT_KILL;
+        boolean ofClient = List.of(StackFault.CLIENT_PAUSE, StackFault.CLIENT_KILL, StackFault.FIREWALL)
+                .contains(fault.kind());
         int choice = (int) (fault.choice() >>> 33);
         if (ofClient || (fault.kind() == StackFault.CLOCK && choice % 2 == 0)) {
             return cluster.client(choice % cluster.plan().clients());
@@ -86,6 +87,15 @@ final class StackFaults implements Simulation.Target {
                 case CLIENT_KILL -> {
                     cluster.network().ended(client, true);
                     client.start();
+                }
+                case FIREWALL -> {
+                    cluster.network().ended(client, true);
+                    client.takenForCrashed();
+                    for (StackNode node : cluster.nodes()) {
+                        if (node.isRunning()) {
+                            node.crashed(client.process());
+                        }
+                    }
                 }
                 default -> client.pace(cluster.drawPace(random));
             }

@@ -258,6 +258,11 @@ final class StackNode
         }
     }
 
+    /** Membership has declared a process dead because its port refuses. */
+    void crashed(long process) {
+        input((to, now) -> to.crashed(process, now));
+    }
+
     @Override
     public void lost(SimulatedProcess other, boolean refused) {
         input((to, now) -> {

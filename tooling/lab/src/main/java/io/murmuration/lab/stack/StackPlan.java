@@ -70,7 +70,9 @@ record StackPlan(
         LATCHES,
         JOBS,
         CONFIG,
-        SERVICES
+        SERVICES,
+        /** The sessions of locks end when membership takes their process for crashed. */
+        ENDS_ON_CRASH
     }
 
     static final long MILLI = 1_000_000;
@@ -130,7 +132,7 @@ record StackPlan(
                 (12 + random.nextInt(30)) * MILLI,
                 DRIFT,
                 length,
-                faults(random, length),
+                faults(random, new SplittableRandom(seed ^ 0xf1e), length),
                 killedStep(new SplittableRandom(seed ^ 0x5e)));
     }
 
@@ -148,6 +150,7 @@ record StackPlan(
             case JOBS -> new SplittableRandom(seed ^ 0x70b);
             case CONFIG -> new SplittableRandom(seed ^ 0xc0);
             case SERVICES -> new SplittableRandom(seed ^ 0x5e7);
+            case ENDS_ON_CRASH -> new SplittableRandom(seed ^ 0xe0c);
             default -> random;
         };
     }
@@ -189,9 +192,14 @@ record StackPlan(
                 1_024);
     }
 
-    private static List<Fault<StackFault>> faults(SplittableRandom random, long length) {
+    private static List<Fault<StackFault>> faults(SplittableRandom random, SplittableRandom later, long length) {
         List<StackFault> usual = List.of(StackFault.PARTITION, StackFault.KILL, StackFault.PAUSE, StackFault.WALL_JUMP);
-        return Fault.drawAll(random, List.of(StackFault.values()), usual, 10, length - length / 5);
+        List<StackFault> kinds = List.copyOf(EnumSet.complementOf(EnumSet.of(StackFault.FIREWALL)));
+        List<Fault<StackFault>> faults = Fault.drawAll(random, kinds, usual, 10, length - length / 5);
+        for (int left = later.nextInt(3); left > 0; left--) {
+            faults.add(Fault.draw(later, faults.size(), StackFault.FIREWALL, length - length / 5));
+        }
+        return faults;
     }
 
     @Override

@@ -51,6 +51,16 @@ public final class Faults {
         }
     }
 
+    /**
+     * Resets all connections from and to a node and refuses new ones, as a firewall does. The node
+     * runs on, and its gossip passes. It lasts until {@link #heal()} or a restart.
+     */
+    public void firewall(Node node) {
+        inject(node, "put a firewall around", State.RUNNING, State.PAUSED);
+        links.connections.reject(Links.endpoint(node.number()));
+        links.connections.reject(Links.client(node.number()));
+    }
+
     /** Restores the link between two nodes. */
     public void heal(Node one, Node other) {
         cluster.settle();
@@ -67,6 +77,8 @@ public final class Faults {
                     heal(one, other);
                 }
             }
+            links.connections.accept(Links.endpoint(one.number()));
+            links.connections.accept(Links.client(one.number()));
         }
     }
 
@@ -95,7 +107,7 @@ public final class Faults {
 
     /**
      * Kills a node as SIGKILL would: it stops at once, its connections break, and its written data
-     * stays.
+     * stays. Its observers know of it after 100 ms.
      */
     public void crash(Node node) {
         if (node.state() == State.CRASHED) {

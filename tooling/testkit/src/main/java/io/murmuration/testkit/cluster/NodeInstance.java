@@ -96,6 +96,7 @@ final class NodeInstance {
 
     void crash() {
         lane.virtualTimeLoop.halt(lane);
+        lane.links.connections.reject(Links.endpoint(lane.node));
         environment.disconnect();
     }
 
