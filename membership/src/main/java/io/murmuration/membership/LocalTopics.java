@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the channel of topics with the listeners and handlers of this node. The channel calls it
@@ -39,6 +40,7 @@ final class LocalTopics implements Topics.Receiver {
     private final Executor dispatcher;
     private final Executor blocking;
     private final Map<String, List<TopicSubscriber>> subscribers = new ConcurrentHashMap<>();
+    private final Map<String, TopicSubscriber> caches = new ConcurrentHashMap<>();
     private final Map<String, TopicSubscriber> handlers = new ConcurrentHashMap<>();
 
     /** What fails the open queries when the actor system ends. */
@@ -87,7 +89,28 @@ final class LocalTopics implements Topics.Receiver {
     }
 
     Membership.Listening subscribe(String topic, Topic.Listener listener, Executor executor) {
-        TopicSubscriber subscriber = new TopicSubscriber(topic, listener, blocking, executor);
+        return subscribe(topic, new TopicSubscriber(topic, listener, blocking, executor));
+    }
+
+    /** Subscribes the cache of a topic. It also sees a gap when a member comes or goes. */
+    Membership.Listening follow(String topic, Topic.Listener cache) {
+        TopicSubscriber subscriber = new TopicSubscriber(topic, cache, blocking, Runnable::run);
+        if (caches.putIfAbsent(topic, subscriber) != null) {
+            throw new IllegalStateException("this node has a '" + topic + "' already: share it, or close it first");
+        }
+        Membership.Listening listening = subscribe(topic, subscriber);
+        return () -> {
+            listening.close();
+            caches.remove(topic, subscriber);
+        };
+    }
+
+    /** Sends an invalidation to the other members. They see a gap if the queue is full. */
+    void invalidate(String topic, byte[] message) {
+        channel.join().call((topics, now) -> topics.publishOrGap(topic, ByteBuffer.wrap(message), now));
+    }
+
+    private Membership.Listening subscribe(String topic, TopicSubscriber subscriber) {
         subscribers.merge(
                 topic,
                 List.of(subscriber),
@@ -128,23 +151,26 @@ final class LocalTopics implements Topics.Receiver {
     }
 
     @Override
-    public void note(Peer from, Note note) {
+    public void message(Peer from, Note note) {
         Topic.Message message = new Topic.Message(id(from), note);
-        if (note.kind() == Note.Kind.MESSAGE) {
-            for (TopicSubscriber subscriber : subscribers.getOrDefault(note.topic(), List.of())) {
-                if (!subscriber.offer(message)) {
-                    dropped.incrementAndGet();
-                }
+        for (TopicSubscriber subscriber : subscribers.getOrDefault(note.topic(), List.of())) {
+            if (!subscriber.offer(message)) {
+                dropped.incrementAndGet();
             }
-            return;
         }
+    }
+
+    @Override
+    public @Nullable Note query(Peer from, Note note) {
+        Topic.Message query = new Topic.Message(id(from), note);
         TopicSubscriber handler = handlers.get(note.topic());
         if (handler == null) {
-            dispatcher.execute(() -> respond(from, response(Note.Kind.NO_ANSWER, message, new byte[0])));
-        } else if (handler.waiting() >= MAX_WAITING_QUERIES || !handler.offer(message)) {
-            dropped.incrementAndGet();
-            dispatcher.execute(() -> respond(from, error(message, "too many queries wait for the handler")));
+            return response(Note.Kind.NO_ANSWER, query, new byte[0]);
+        } else if (handler.waiting() < MAX_WAITING_QUERIES && handler.offer(query)) {
+            return null;
         }
+        dropped.incrementAndGet();
+        return error(query, "too many queries wait for the handler");
     }
 
     @Override
@@ -153,7 +179,9 @@ final class LocalTopics implements Topics.Receiver {
     }
 
     @Override
-    public void membersChanged() {}
+    public void membersChanged(Peer self) {
+        caches.values().forEach(cache -> cache.gap(id(self)));
+    }
 
     private Topics.Audience select(Topics topics, TopicAudience audience) {
         return audience.select(topics, channels.view(), configured);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -238,6 +239,27 @@ public final class Membership implements Extension {
      */
     public Topic topic(String name) {
         return new Topic(topics(), name, new TopicAudience(Tags.none()));
+    }
+
+    /**
+     * Creates a cache that the caches of this name on other members invalidate.
+     *
+     * @param name up to 122 visible ASCII characters; the cache uses the topic {@code cache:<name>}
+     * @param maxAge no entry is returned later than this after its load began
+     * @param entries holds the entries and bounds their number, such as {@code asMap()} of a cache of
+     *     Caffeine; nothing else uses it
+     * @throws IllegalArgumentException if the name is invalid, or {@code maxAge} is not above zero
+     *     and at most 365 days
+     * @throws IllegalStateException if this node has an open cache of this name
+     */
+    public <K, V> LocalCache<K, V> cache(String name, Duration maxAge, ConcurrentMap<Object, Object> entries) {
+        return cache(name, maxAge, LocalCache.Store.of(entries));
+    }
+
+    /** Like {@link #cache(String, Duration, ConcurrentMap)}, for entries that are not in a map. */
+    public <K, V> LocalCache<K, V> cache(String name, Duration maxAge, LocalCache.Store entries) {
+        return new LocalCache<>(
+                topics(), name, maxAge, entries, Surroundings.of(system).nanoClock());
     }
 
     /** Returns the counters of all topics; zeros if this node has used none. */

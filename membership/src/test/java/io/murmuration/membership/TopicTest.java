@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,6 +52,27 @@ class TopicTest {
         String next() throws InterruptedException {
             return calls.poll(30, TimeUnit.SECONDS);
         }
+    }
+
+    private static void prices(Membership membership, Consumer<String> screen) {
+        // tag::topic
+        Topic prices = membership.topic("prices");
+        prices.subscribe(message -> screen.accept(message.text()));
+
+        prices.publish("tea 3.20"); // to all members
+        prices.tagged("role", "web").publish("coffee 4.10"); // to those with this tag
+        // end::topic
+    }
+
+    private static CompletionStage<Map<String, String>> versions(Membership membership) {
+        // tag::query
+        Topic version = membership.topic("version");
+        version.answer(query -> "1.4.2".getBytes(UTF_8)); // on each node
+
+        CompletionStage<Map<String, String>> byMember =
+                version.query("", Duration.ofSeconds(20)).thenApply(Topic.Answers::texts);
+        // end::query
+        return byMember;
     }
 
     @BeforeAll
@@ -159,6 +185,25 @@ class TopicTest {
         }
 
         assertThatThrownBy(() -> TestNode.get(open)).hasRootCauseMessage("the actor system has ended");
+    }
+
+    @Test
+    void aStubDeliversToItsOwnNode() throws InterruptedException {
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.empty(),
+                "stub",
+                ActorSystemSetup.create(MembershipStub.named("alpha").setup()));
+        try {
+            BlockingQueue<String> screen = new LinkedBlockingQueue<>();
+            prices(Membership.get(system), screen::add);
+            Membership.get(system).topic("prices").publish("last");
+
+            assertThat(screen.poll(30, TimeUnit.SECONDS)).isEqualTo("tea 3.20");
+            assertThat(screen.poll(30, TimeUnit.SECONDS)).isEqualTo("last");
+            assertThat(TestNode.get(versions(Membership.get(system)))).containsExactly(entry("alpha", "1.4.2"));
+        } finally {
+            system.terminate();
+        }
     }
 
     @Test

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +30,11 @@ final class Inbox {
     /** The numbers of so many former members are kept, in case they return. */
     private static final int MAX_FORMER = 1_024;
 
+    @FunctionalInterface
+    interface Delivery {
+        void accept(Peer from, Note note, long nowNanos);
+    }
+
     private sealed interface Slot {}
 
     private record Arrived(List<Note> notes) implements Slot {}
@@ -48,7 +52,7 @@ final class Inbox {
     }
 
     private final Channel.Sender sender;
-    private final BiConsumer<Peer, Note> deliver;
+    private final Delivery deliver;
     private final Consumer<Peer> gap;
     private final Map<Peer, Stream> streams = new LinkedHashMap<>();
     private final Map<Peer, Stream> waiting = new LinkedHashMap<>();
@@ -56,7 +60,7 @@ final class Inbox {
     private int held;
     private long askAt;
 
-    Inbox(Channel.Sender sender, BiConsumer<Peer, Note> deliver, Consumer<Peer> gap) {
+    Inbox(Channel.Sender sender, Delivery deliver, Consumer<Peer> gap) {
         this.sender = sender;
         this.deliver = deliver;
         this.gap = gap;
@@ -118,7 +122,7 @@ final class Inbox {
             stream.done = first.getKey();
             stream.asks = 0;
             if (first.getValue() instanceof Arrived arrived) {
-                arrived.notes().forEach(note -> deliver.accept(from, note));
+                arrived.notes().forEach(note -> deliver.accept(from, note, nowNanos));
             } else {
                 gap.accept(from);
             }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The topics and queries of one node. A sender sends directly to each receiver. A receiver gets the
@@ -18,14 +19,18 @@ public final class Topics implements Channel {
     /** Takes what arrives. It does not call the channel. */
     public interface Receiver {
 
-        /** A message, or a query that waits for {@link Topics#respond}. */
-        void note(Peer from, Note note);
+        /** Takes a message. */
+        void message(Peer from, Note message);
+
+        /** Returns the response to a query, or null if it will be passed to {@link Topics#respond}. */
+        @Nullable
+        Note query(Peer from, Note query);
 
         /** Notes of {@code from} may be missing, of any topic. */
         void gap(Peer from);
 
         /** A member has come or gone. */
-        void membersChanged();
+        void membersChanged(Peer self);
     }
 
     /**
@@ -88,9 +93,18 @@ public final class Topics implements Channel {
         }
         clock.tick();
         if (to.self()) {
-            deliver(self, note);
+            deliver(self, note, nowNanos);
         }
         return true;
+    }
+
+    /** Publishes a message for all other members. If the queue is full, they see a gap in its place. */
+    public boolean publishOrGap(String topic, ByteBuffer body, long nowNanos) {
+        boolean accepted = publish(topic, body, new Audience(everybody.others(), false), nowNanos);
+        if (!accepted) {
+            outbox.gap(nowNanos);
+        }
+        return accepted;
     }
 
     /**
@@ -113,7 +127,7 @@ public final class Topics implements Channel {
         }
         queries.open(clock.tick(), asked, nowNanos + question.timeoutNanos(), done);
         if (to.self()) {
-            deliver(self, note);
+            deliver(self, note, nowNanos);
         }
         return true;
     }
@@ -125,15 +139,10 @@ public final class Topics implements Channel {
     public void respond(Peer asker, Note response, long nowNanos) {
         if (asker.equals(self)) {
             sent++;
-            deliver(self, response);
+            deliver(self, response, nowNanos);
         } else {
             send(response, List.of(asker), nowNanos);
         }
-    }
-
-    /** Makes all other members see a gap, in place of a message that was refused. */
-    public void announceGap(long nowNanos) {
-        outbox.gap(nowNanos);
     }
 
     /** Returns the counters. */
@@ -153,7 +162,7 @@ public final class Topics implements Channel {
         everybody = new Audience(List.copyOf(others), true);
         outbox.members(everybody.others(), nowNanos);
         inbox.members(everybody.others());
-        receiver.membersChanged();
+        receiver.membersChanged(self);
     }
 
     @Override
@@ -199,10 +208,15 @@ public final class Topics implements Channel {
         return accepted;
     }
 
-    private void deliver(Peer from, Note note) {
+    private void deliver(Peer from, Note note, long nowNanos) {
         received++;
-        if (note.kind() == Note.Kind.MESSAGE || note.kind() == Note.Kind.QUERY) {
-            receiver.note(from, note);
+        if (note.kind() == Note.Kind.MESSAGE) {
+            receiver.message(from, note);
+        } else if (note.kind() == Note.Kind.QUERY) {
+            Note response = receiver.query(from, note);
+            if (response != null) {
+                respond(from, response, nowNanos);
+            }
         } else {
             queries.response(from, note);
         }

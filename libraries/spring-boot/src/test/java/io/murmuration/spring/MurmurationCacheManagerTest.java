@@ -1,0 +1,214 @@
+package io.murmuration.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.murmuration.membership.Membership;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+class MurmurationCacheManagerTest {
+
+    private static final String CACHE = "prices in €";
+
+    private static ConfigurableApplicationContext first;
+    private static ConfigurableApplicationContext second;
+    private static Prices here;
+    private static Prices there;
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration(MurmurationAutoConfiguration.class)
+    @EnableCaching
+    @Import(Prices.class)
+    static class Shop {
+
+        // tag::spring-cache
+        @Bean
+        CacheManager cacheManager(Membership membership) {
+            CacheManager local = new ConcurrentMapCacheManager();
+            return new MurmurationCacheManager(local, membership, Duration.ofMinutes(5));
+        }
+        // end::spring-cache
+    }
+
+    static class Prices {
+
+        @Cacheable(cacheNames = CACHE, key = "#p0")
+        public String find(long article, Supplier<String> database) {
+            return database.get();
+        }
+
+        @Cacheable(cacheNames = CACHE, key = "#p0", sync = true)
+        public String findOnce(long article, Supplier<String> database) {
+            return database.get();
+        }
+
+        @Cacheable(cacheNames = CACHE, key = "#p0")
+        public CompletableFuture<String> findLater(long article, CompletableFuture<String> database) {
+            return database;
+        }
+
+        @Cacheable(cacheNames = CACHE, key = "#p0", sync = true)
+        public CompletableFuture<String> findOnceLater(long article, CompletableFuture<String> database) {
+            return database;
+        }
+
+        @CachePut(cacheNames = CACHE, key = "#p0")
+        public String save(long article, Supplier<String> database) {
+            return database.get();
+        }
+
+        @CacheEvict(CACHE)
+        public void changed(long article) {}
+
+        @CacheEvict(cacheNames = CACHE, allEntries = true)
+        public void allChanged() {}
+    }
+
+    @BeforeAll
+    static void start() {
+        first = Applications.start(Shop.class, "murmuration.membership.name=a", "akka.actor.provider=local");
+        Membership seed = first.getBean(Membership.class);
+        until(() -> seed.view().member("a").isPresent());
+        second = Applications.start(
+                Shop.class,
+                "murmuration.membership.name=b",
+                "murmuration.membership.seeds="
+                        + seed.view().member("a").orElseThrow().address(),
+                "akka.actor.provider=local");
+        until(() -> seed.view().live().size() == 2
+                && second.getBean(Membership.class).view().live().size() == 2);
+        for (ConfigurableApplicationContext context : new ConfigurableApplicationContext[] {first, second}) {
+            context.getBean(Membership.class).topic("first").publish("the channel has the view");
+            context.getBean(CacheManager.class).getCache(CACHE);
+        }
+        here = first.getBean(Prices.class);
+        there = second.getBean(Prices.class);
+    }
+
+    @AfterAll
+    static void stop() {
+        second.close();
+        first.close();
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofSeconds(30))
+                .until(condition);
+    }
+
+    /** Returns when this instance has processed all earlier invalidations of the other one. */
+    private static void awaitThere() {
+        Cache cache = first.getBean(CacheManager.class).getCache(CACHE);
+        until(() -> cache.get("marker", () -> "") != null && cache.get("marker") != null);
+        second.getBean(CacheManager.class).getCache(CACHE).evict("marker");
+        until(() -> cache.get("marker") == null);
+    }
+
+    private static String overtaken(long article) {
+        there.changed(article);
+        awaitThere();
+        return "old";
+    }
+
+    @Test
+    void evictionsAndPutsReachTheOtherInstanceAndLoadsDoNot() {
+        for (long article = 1; article <= 3; article++) {
+            here.find(article, () -> "old");
+            there.find(article, () -> "old");
+        }
+
+        there.changed(1);
+        there.save(2, () -> "saved");
+        awaitThere();
+
+        assertThat(here.find(1, () -> "new")).isEqualTo("new");
+        assertThat(here.find(2, () -> "new")).isEqualTo("new");
+        assertThat(here.find(3, () -> "new")).isEqualTo("old");
+        assertThat(there.find(2, () -> "new")).isEqualTo("saved");
+        there.allChanged();
+        awaitThere();
+        assertThat(here.find(3, () -> "new")).isEqualTo("new");
+    }
+
+    @Test
+    void aValueWhoseInvalidationCameDuringItsMethodIsNotKept() {
+        CompletableFuture<String> slow = new CompletableFuture<>();
+        here.find(10, () -> overtaken(10));
+        here.findOnce(11, () -> overtaken(11));
+        here.save(12, () -> overtaken(12));
+        CompletableFuture<String> later = here.findLater(13, slow);
+        CompletableFuture<String> onceLater = here.findOnceLater(14, slow);
+        overtaken(13);
+        slow.complete(overtaken(14));
+
+        assertThat(later.join() + onceLater.join()).isEqualTo("oldold");
+        for (long article = 10; article <= 14; article++) {
+            assertThat(here.find(article, () -> "new"))
+                    .as("article %d", article)
+                    .isEqualTo("new");
+        }
+    }
+
+    @Test
+    void nullAndTheValuesOfFuturesAreKeptAndExceptionsArePassedOn() {
+        CompletableFuture<String> kept = CompletableFuture.completedFuture("kept");
+        here.find(20, () -> null);
+        here.findLater(21, kept).join();
+        here.findOnceLater(22, kept).join();
+
+        assertThat(here.findOnce(20, () -> "loaded")).isNull();
+        assertThat(here.findOnceLater(21, new CompletableFuture<>())).isCompletedWithValue("kept");
+        assertThat(here.findLater(22, new CompletableFuture<>())).isCompletedWithValue("kept");
+        assertThatThrownBy(() -> here.findOnce(23, () -> "".substring(1)))
+                .isInstanceOf(IndexOutOfBoundsException.class);
+    }
+
+    @Test
+    void aPutIsAWriteAlsoAfterALoadOfItsKeyHasFailedOnTheSameThread() {
+        here.find(30, () -> "old");
+        assertThatThrownBy(() -> there.find(30, () -> "".substring(1))).isInstanceOf(IndexOutOfBoundsException.class);
+
+        there.save(30, () -> "new");
+        awaitThere();
+
+        assertThat(here.find(30, () -> "new")).isEqualTo("new");
+    }
+
+    @Test
+    void whatWasLoadedBeforeATransactionEndedIsInvalidatedAgain() {
+        new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")))
+                .executeWithoutResult(transaction -> {
+                    there.save(40, () -> "rolled back");
+                    awaitThere();
+                    here.find(40, () -> "old");
+                    transaction.setRollbackOnly();
+                });
+        awaitThere();
+
+        assertThat(here.find(40, () -> "new")).isEqualTo("new");
+        assertThat(there.find(40, () -> "new")).isEqualTo("new");
+    }
+}
