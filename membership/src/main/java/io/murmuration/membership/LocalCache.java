@@ -29,7 +29,9 @@ public final class LocalCache<K, V> implements AutoCloseable {
     /** Holds the entries, and bounds their number. Entries are opaque, and stay in this process. */
     public interface Store extends StampedCache.Store {
 
-        /** Returns a store in {@code map}, such as {@code asMap()} of a cache of Caffeine or Guava. */
+        /**
+         * Returns a store in {@code map}, such as {@code asMap()} of a cache of Caffeine or Guava.
+         */
         static Store of(ConcurrentMap<Object, Object> map) {
             return new MapStore(Objects.requireNonNull(map));
         }
@@ -53,8 +55,8 @@ public final class LocalCache<K, V> implements AutoCloseable {
         }
 
         /**
-         * Invalidates a key whose value was written, on all nodes. This node keeps the value, unless
-         * the key was invalidated meanwhile. Returns which.
+         * Invalidates a key whose value was written, on all nodes. This node keeps the value,
+         * unless the key was invalidated meanwhile. Returns which.
          */
         public boolean written(K key, V value) {
             Objects.requireNonNull(value);
@@ -106,7 +108,10 @@ public final class LocalCache<K, V> implements AutoCloseable {
         this.listening = topics.follow(topic, new Invalidations());
     }
 
-    /** Throws {@link IllegalArgumentException} unless {@code maxAge} is above zero and at most 365 days. */
+    /**
+     * Throws {@link IllegalArgumentException} unless {@code maxAge} is above zero and at most 365
+     * days.
+     */
     @InternalApi
     public static void checkMaxAge(Duration maxAge) {
         if (maxAge.isNegative() || maxAge.isZero() || maxAge.compareTo(Duration.ofDays(365)) > 0) {
@@ -150,12 +155,17 @@ public final class LocalCache<K, V> implements AutoCloseable {
                 : load(key, loader, false).minimalCompletionStage();
     }
 
-    /** For values that do not come from {@link #get}: call this before you read or write the source. */
+    /**
+     * For values that do not come from {@link #get}: call this before you read or write the source.
+     */
     public Access begin() {
         return new Access(cache.begin(clock.getAsLong()));
     }
 
-    /** Removes {@code key} here at once, and soon on all members. Call it after the write is committed. */
+    /**
+     * Removes {@code key} here at once, and soon on all members. Call it after the write is
+     * committed.
+     */
     public void invalidate(K key) {
         topics.invalidate(topic, Invalidation.of(key));
         synchronized (lock) {

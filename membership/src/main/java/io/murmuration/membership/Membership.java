@@ -246,8 +246,8 @@ public final class Membership implements Extension {
      *
      * @param name up to 122 visible ASCII characters; the cache uses the topic {@code cache:<name>}
      * @param maxAge no entry is returned later than this after its load began
-     * @param entries holds the entries and bounds their number, such as {@code asMap()} of a cache of
-     *     Caffeine; nothing else uses it
+     * @param entries holds the entries and bounds their number, such as {@code asMap()} of a cache
+     *     of Caffeine; nothing else uses it
      * @throws IllegalArgumentException if the name is invalid, or {@code maxAge} is not above zero
      *     and at most 365 days
      * @throws IllegalStateException if this node has an open cache of this name

@@ -49,7 +49,9 @@ public final class Topic {
             return sender;
         }
 
-        /** Returns its Lamport time: higher than that of all that its sender had sent or received. */
+        /**
+         * Returns its Lamport time: higher than that of all that its sender had sent or received.
+         */
         public long time() {
             return note.time();
         }

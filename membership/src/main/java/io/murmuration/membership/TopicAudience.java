@@ -8,7 +8,9 @@ import io.murmuration.membership.member.Tags;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The members that have some tags. They are selected once for each view, under the channel's lock. */
+/**
+ * The members that have some tags. They are selected once for each view, under the channel's lock.
+ */
 final class TopicAudience {
 
     private final Tags required;

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A listener with its bounded queue. No method calls the listener or its executor itself. Thread-safe. */
+/**
+ * A listener with its bounded queue. No method calls the listener or its executor itself.
+ * Thread-safe.
+ */
 final class TopicSubscriber {
 
     private static final Logger LOG = LoggerFactory.getLogger(Topic.class);

@@ -13,7 +13,9 @@ public final class Invalidation {
         return new byte[0];
     }
 
-    /** Returns the message for {@code key}; that for all keys if its text cannot name it elsewhere. */
+    /**
+     * Returns the message for {@code key}; that for all keys if its text cannot name it elsewhere.
+     */
     public static byte[] of(Object key) {
         String text = key.toString();
         if (text.length() > Note.MAX_BYTES || hasHashCode(text)) {
@@ -25,7 +27,10 @@ public final class Invalidation {
                 : ofAll();
     }
 
-    /** Finds the output of {@link Object#toString}, which may differ between processes: {@code a.Key@1f}. */
+    /**
+     * Finds the output of {@link Object#toString}, which may differ between processes: {@code
+     * a.Key@1f}.
+     */
     private static boolean hasHashCode(String text) {
         for (int at = text.indexOf('@'); at >= 0; at = text.indexOf('@', at + 1)) {
             int end = at + 1;

@@ -82,7 +82,10 @@ public final class StampedCache {
         return valid;
     }
 
-    /** Invalidates {@code key}, and keeps the value that was written unless another write interfered. */
+    /**
+     * Invalidates {@code key}, and keeps the value that was written unless another write
+     * interfered.
+     */
     public boolean replace(Object key, Object value, Stamp write, long nowNanos) {
         boolean valid = isValid(key, write, nowNanos);
         invalidate(key);
@@ -96,7 +99,9 @@ public final class StampedCache {
         store.remove(text);
     }
 
-    /** Makes all entries and running loads invalid. The owner may clear the store, to free memory. */
+    /**
+     * Makes all entries and running loads invalid. The owner may clear the store, to free memory.
+     */
     public void clear() {
         clearedAt = nextVersion();
     }

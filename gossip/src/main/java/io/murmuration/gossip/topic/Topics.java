@@ -22,7 +22,9 @@ public final class Topics implements Channel {
         /** Takes a message. */
         void message(Peer from, Note message);
 
-        /** Returns the response to a query, or null if it will be passed to {@link Topics#respond}. */
+        /**
+         * Returns the response to a query, or null if it will be passed to {@link Topics#respond}.
+         */
         @Nullable
         Note query(Peer from, Note query);
 
@@ -98,7 +100,9 @@ public final class Topics implements Channel {
         return true;
     }
 
-    /** Publishes a message for all other members. If the queue is full, they see a gap in its place. */
+    /**
+     * Publishes a message for all other members. If the queue is full, they see a gap in its place.
+     */
     public boolean publishOrGap(String topic, ByteBuffer body, long nowNanos) {
         boolean accepted = publish(topic, body, new Audience(everybody.others(), false), nowNanos);
         if (!accepted) {

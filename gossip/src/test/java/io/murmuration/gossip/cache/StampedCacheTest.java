@@ -94,7 +94,10 @@ class StampedCacheTest {
             }
         }
 
-        /** A write takes up to 20 ms from its commit to its invalidation. Half of them keep their value. */
+        /**
+         * A write takes up to 20 ms from its commit to its invalidation. Half of them keep their
+         * value.
+         */
         void write(int index, int key) {
             StampedCache cache = caches.get(index);
             StampedCache.Stamp write = cache.begin(network.now());

@@ -215,7 +215,9 @@ class TopicsTest {
         }
     }
 
-    /** The message is meant for all that have the tag, and is sent to those that the sender sees. */
+    /**
+     * The message is meant for all that have the tag, and is sent to those that the sender sees.
+     */
     private static void publish(Node from, String text, List<Node> tagged, Map<List<Node>, List<String>> meant) {
         tagged.forEach(to -> meant.computeIfAbsent(List.of(from, to), link -> new ArrayList<>())
                 .add(text));

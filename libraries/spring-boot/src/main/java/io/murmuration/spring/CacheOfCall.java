@@ -15,8 +15,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * A cache as one operation of one call sees it. Spring gets it before the method runs. A put after a
- * miss is the load of {@code @Cacheable}; any other is the write of {@code @CachePut}.
+ * A cache as one operation of one call sees it. Spring gets it before the method runs. A put after
+ * a miss is the load of {@code @Cacheable}; any other is the write of {@code @CachePut}.
  */
 final class CacheOfCall implements Cache {
 

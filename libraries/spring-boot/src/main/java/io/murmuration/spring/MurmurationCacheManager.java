@@ -14,8 +14,8 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 
 /**
- * Makes {@code @CacheEvict} and {@code @CachePut} invalidate the caches of all instances. Each cache
- * is a {@link LocalCache} whose entries are in a cache of another manager. Thread-safe.
+ * Makes {@code @CacheEvict} and {@code @CachePut} invalidate the caches of all instances. Each
+ * cache is a {@link LocalCache} whose entries are in a cache of another manager. Thread-safe.
  */
 public final class MurmurationCacheManager implements CacheManager, AutoCloseable {
 
