@@ -18,7 +18,8 @@ public enum Area {
     JOB("/_jobs/", ""),
     ROLLOUT("/_rollouts/", ""),
     ADMIN("/_admin/", ""),
-    TOPIC(TopicKeys.ROOT, "#");
+    TOPIC(TopicKeys.ROOT, "#"),
+    EVENT("/_events/", "");
 
     private static final String CONFIG_HISTORY = "/_config/history/";
     private static final String JOB_ELECTIONS = "/_elections/jobs/";

@@ -44,6 +44,8 @@ public final class Murmuration implements Runnable {
             UserCommand.class,
             RoleCommand.class,
             MembersCommand.class,
+            EventCommand.class,
+            QueryCommand.class,
             LogCommand.class,
             ReplayCommand.class,
             ElectCommand.class,

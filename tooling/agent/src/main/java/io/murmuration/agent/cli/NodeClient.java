@@ -252,8 +252,13 @@ final class NodeClient {
 
     /** Does the same with the events that a request of another method returns. */
     boolean followUntil(String method, String path, BiPredicate<String, JsonNode> last) {
+        return followUntil(method, path, NOTHING, last);
+    }
+
+    /** Does the same for a request with a body. */
+    boolean followUntil(String method, String path, byte[] body, BiPredicate<String, JsonNode> last) {
         try (BufferedReader in =
-                new BufferedReader(new InputStreamReader(stream(method, path), StandardCharsets.UTF_8))) {
+                new BufferedReader(new InputStreamReader(stream(method, path, body), StandardCharsets.UTF_8))) {
             String event = "";
             @Nullable String line;
             while ((line = in.readLine()) != null) {
@@ -277,12 +282,12 @@ final class NodeClient {
 
     /** Returns the body of the response to a GET of {@code path}. */
     InputStream stream(String path) {
-        return stream("GET", path);
+        return stream("GET", path, NOTHING);
     }
 
-    private InputStream stream(String method, String path) {
+    private InputStream stream(String method, String path, byte[] body) {
         try {
-            return open(path, new Request(method, NOTHING, STREAM_MILLIS));
+            return open(path, new Request(method, body, STREAM_MILLIS));
         } catch (IOException e) {
             throw unreachable(e);
         }

@@ -41,7 +41,8 @@ final class PlainProgram {
         }
     }
 
-    private static void stop(Process process) {
+    /** Sends a SIGTERM, and kills the program if it does not end in time. */
+    static void stop(Process process) {
         process.destroy();
         try {
             if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {

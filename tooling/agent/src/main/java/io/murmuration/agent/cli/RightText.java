@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 final class RightText {
 
     /** The rights whose names stand for many things if they end with a slash. */
-    private static final Set<String> NAMED =
-            Set.of("lock", "election", "config", "queue", "barrier", "latch", "service", "job", "rollout", "topic");
+    private static final Set<String> NAMED = Set.of(
+            "lock", "election", "config", "queue", "barrier", "latch", "service", "job", "rollout", "topic", "event");
 
     private static final Pattern MISSING =
             Pattern.compile("(user (\\S+) may not (?:read|write) (.+)): `murmuration .*");

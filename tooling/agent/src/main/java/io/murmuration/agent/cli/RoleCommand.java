@@ -45,7 +45,7 @@ final class RoleCommand implements Runnable {
         @Parameters(
                 index = "1",
                 paramLabel = "WHAT",
-                description = "key, lock, election, config, queue, topic, barrier, latch, service, job, rollout"
+                description = "key, lock, election, config, queue, topic, event, barrier, latch, service, job, rollout"
                         + " or admin.")
         private String what = "";
 

@@ -1,6 +1,9 @@
 package io.murmuration.management.internal.http;
 
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
@@ -17,6 +20,15 @@ public interface ManagedNode {
 
     /** Returns the node's view of the cluster. */
     MembershipView view();
+
+    /**
+     * Returns the membership, for its topics and clocks.
+     *
+     * @throws CoordinationException if this node has none
+     */
+    default Membership membership() {
+        throw CoordinationException.refused(Reason.UNSUPPORTED, "this node has no topics and clocks");
+    }
 
     /** Returns phi and observers of members, by name. Members without observers may be missing. */
     CompletionStage<Map<String, Watched>> watched();
@@ -64,7 +76,7 @@ public interface ManagedNode {
      * Returns the same with the rights of a user. May wait for the store.
      *
      * @param caller null in a cluster without keys
-     * @throws io.murmuration.consensus.api.CoordinationException if users cannot be served now
+     * @throws CoordinationException if users cannot be served now
      */
     default Optional<ManagedStore> store(@Nullable Caller caller) throws InterruptedException {
         return store();

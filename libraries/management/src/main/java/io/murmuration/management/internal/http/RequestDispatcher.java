@@ -10,6 +10,7 @@ import io.murmuration.management.internal.http.RequestThreads.Place;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -95,6 +96,8 @@ final class RequestDispatcher {
             watch(request, route.rights(), handler);
         } else if (route.handler() instanceof Route.EventsOfNode handler) {
             stream(exchange, handler);
+        } else if (route.handler() instanceof Route.EventsOfMember handler) {
+            follow(request, route.rights(), handler);
         } else if (route.handler() instanceof Route.OfNode handler) {
             answer(request, route, handler);
         }
@@ -106,13 +109,15 @@ final class RequestDispatcher {
     }
 
     private void answer(Request request, Route route, Route.OfNode handler) throws IOException, InterruptedException {
-        Answer answer = admission.refuse(request, route.rights()).orElse(null);
+        Answer answer = admission.refuse(request, route.rights(), false).orElse(null);
         if (answer != null) {
             send(request.exchange(), answer);
             return;
         }
         try {
             answer = handler.answer(request);
+        } catch (CoordinationException | IllegalArgumentException e) {
+            answer = Answer.failed(e, "");
         } catch (TimeoutException e) {
             answer = Answer.error(503, "the node did not answer within " + NodeRoutes.NODE_SECONDS + " s");
         } catch (ExecutionException e) {
@@ -208,14 +213,42 @@ final class RequestDispatcher {
                 return;
             }
             List<KeyRange> shown = StoreRequests.check(watched, request, rights);
-            Route.EventsOfNode wanted = handler.prepare(watched, request);
-            changes = events ->
-                    until(watched.use(shown, why -> events.watched(new WatchEvent.Ended(why))), wanted.tell(events));
+            changes = whileAllowed(watched, shown, handler.prepare(watched, request));
         } catch (CoordinationException | IllegalArgumentException | CompletionException e) {
             send(exchange, Answer.failed(e, ""));
             return;
         }
         stream(exchange, changes);
+    }
+
+    private void follow(Request request, Rights rights, Route.EventsOfMember handler)
+            throws IOException, InterruptedException {
+        Optional<Answer> refusal = admission.refuse(request, rights, true);
+        if (refusal.isPresent()) {
+            send(request.exchange(), refusal.get());
+            return;
+        }
+        Route.EventsOfNode changes;
+        try {
+            Route.EventsOfNode wanted = handler.prepare(request);
+            Caller caller = request.caller();
+            ManagedStore users = caller == null || caller.isTrusted()
+                    ? null
+                    : node.store(caller).orElseThrow();
+            changes = users == null
+                    ? wanted
+                    : whileAllowed(users, rights.checked().apply(request), wanted);
+        } catch (CoordinationException | IllegalArgumentException e) {
+            send(request.exchange(), Answer.failed(e, ""));
+            return;
+        }
+        stream(request.exchange(), changes);
+    }
+
+    /** Ends the stream when the user of the store may no longer read these keys. */
+    private static Route.EventsOfNode whileAllowed(
+            ManagedStore store, List<KeyRange> shown, Route.EventsOfNode wanted) {
+        return events -> until(store.use(shown, why -> events.watched(new WatchEvent.Ended(why))), wanted.tell(events));
     }
 
     private void stream(HttpExchange exchange, Route.EventsOfNode changes) throws IOException, InterruptedException {

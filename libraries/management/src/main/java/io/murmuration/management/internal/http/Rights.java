@@ -36,6 +36,9 @@ record Rights(boolean isOpen, Function<Parameters, List<KeyRange>> checked) {
     static final Rights ELECTION = named(Area.ELECTION, "");
     static final Rights WORKER = named(Area.ELECTION, "_singleton/");
 
+    /** The right to the events and queries of the name in the request. */
+    static final Rights EVENT = named(Area.EVENT, "");
+
     /** The right to the document that the request names. */
     static final Rights DOCUMENT = named(Area.CONFIG, "");
 

@@ -29,7 +29,7 @@ record Route(String path, Kind kind, Rights rights, Handler handler) {
     }
 
     /** Answers requests. */
-    sealed interface Handler permits OfNode, EventsOfNode, OfStore, EventsOfStore {}
+    sealed interface Handler permits OfNode, EventsOfNode, EventsOfMember, OfStore, EventsOfStore {}
 
     /** Answers by itself. */
     @FunctionalInterface
@@ -45,6 +45,13 @@ record Route(String path, Kind kind, Rights rights, Handler handler) {
     non-sealed interface EventsOfNode extends Handler {
 
         AutoCloseable tell(EventStream events);
+    }
+
+    /** Checks the parameters, and returns what sends events that need no store. */
+    @FunctionalInterface
+    non-sealed interface EventsOfMember extends Handler {
+
+        EventsOfNode prepare(Request request) throws IOException;
     }
 
     /** Answers with the rights of the sender in the store. */

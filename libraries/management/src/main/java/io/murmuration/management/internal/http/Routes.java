@@ -5,6 +5,7 @@ import static io.murmuration.management.internal.http.Rights.BY_HANDLER;
 import static io.murmuration.management.internal.http.Rights.BY_STORE;
 import static io.murmuration.management.internal.http.Rights.DOCUMENT;
 import static io.murmuration.management.internal.http.Rights.ELECTION;
+import static io.murmuration.management.internal.http.Rights.EVENT;
 import static io.murmuration.management.internal.http.Rights.EVERYBODY;
 import static io.murmuration.management.internal.http.Rights.MEMBERS;
 import static io.murmuration.management.internal.http.Rights.ROLLOUTS;
@@ -34,6 +35,7 @@ final class Routes {
 
     Routes(ManagedNode node, NodeRoutes own, ConsoleFeed console, Logins logins, StoreRequests store) {
         ofNode(node, own, new BackupRoute(node, store.threads()));
+        ofTopics(new TopicRoutes(node), new AnswerRoutes(node));
         ofConsole(console, new ConsolePages());
         ofStore(new WatchRoutes(store));
         ofRecipes(new QueueRoutes(), new BarrierRoutes());
@@ -52,6 +54,14 @@ final class Routes {
         answer("POST", "/leave", LEAVE, MEMBERS, own::leave);
         answer("PUT", "/tags", MEMBER, MEMBERS, own::tags);
         answer("GET", "/backup", MEMBER, BY_STORE, backup::send);
+    }
+
+    private void ofTopics(TopicRoutes topics, AnswerRoutes answers) {
+        follow("GET", "/events", EVENT, topics::follow);
+        answer("POST", "/events", MEMBER, EVENT, topics::publish);
+        follow("POST", "/queries", EVENT, topics::query);
+        answer("POST", "/queries/answer", MEMBER, EVENT, answers::answer);
+        follow("POST", "/queries/serve", EVENT, answers::serve);
     }
 
     private void ofConsole(ConsoleFeed console, ConsolePages pages) {
@@ -170,6 +180,10 @@ final class Routes {
 
     private void events(String path, Rights rights, Route.EventsOfNode handler) {
         add("GET", path, NODE, rights, handler);
+    }
+
+    private void follow(String method, String path, Rights rights, Route.EventsOfMember handler) {
+        add(method, path, MEMBER, rights, handler);
     }
 
     private void store(String method, String path, Kind kind, Rights rights, Route.OfStore handler) {

@@ -80,6 +80,11 @@ final class ClusterNode implements ManagedNode {
     }
 
     @Override
+    public Membership membership() {
+        return membership;
+    }
+
+    @Override
     public CompletionStage<Map<String, Watched>> watched() {
         return membership.details().thenApply(ClusterNode::byName);
     }
