@@ -39,8 +39,8 @@ import java.util.stream.Stream;
  *
  * <p>An item is stored by a majority when {@link #put} completes, and stays until a consumer
  * acknowledges it: it is delivered <em>at least once</em>. Consumers of a node that dies lose their
- * items to others as soon as its session has ended ({@code
- * murmuration.consensus.locks.session-ttl}).
+ * items to others as soon as their session has ended: at once if its port refuses, else after
+ * {@code murmuration.consensus.locks.session-ttl}.
  *
  * <p>A queue exists while it has items or consumers. Names have 1 to 256 bytes, without {@code #}
  * and control characters. {@code docs/queues.md} has all limits.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the logs of its groups.
  *
  * <pre>
- *   DIR/lock             locked while a process has the directory open
+ *   DIR/lock             locked while a process has the directory open, and names it
  *   DIR/joins-only       exists if files were set aside: the node may only join a cluster
  *   DIR/node/acceptance  the one bootstrap that it has accepted
  *   DIR/node/identity    cluster id and replica id

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot of a {@link SessionTable}, with the sessions in order of their ids. All numbers are
- * big-endian.
+ * big-endian. Version 1 has no owners, and is written until all replicas can read version 2.
  *
  * <pre>
- *   head      1 version, 1   4 sessions   4 window   8 session bytes   8 answer bytes   4 ended
+ *   head      1 version   4 sessions   4 window   8 session bytes   8 answer bytes   4 ended
  *             4 how many ended, 8 each of these ids   4 how many sessions
  *   session   8 id   8 TTL in ms   1 flags: 1 lease, 2 owner   8 acknowledged below   0 or 9 owner
  *             4 how many answers
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SessionSnapshot {
 
     static final int CHUNK_BYTES = 256 << 10;
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int LEASE = 1;
     private static final int OWNED = 2;
 
@@ -44,7 +44,9 @@ final class SessionSnapshot {
             this.withOwners = withOwners;
             this.sessions = sessions;
             ByteBuffer head = ByteBuffer.allocate(37 + 8 * ended.length);
-            head.put((byte) VERSION).putInt(limits.sessions()).putInt(limits.window());
+            head.put((byte) (withOwners ? VERSION : 1))
+                    .putInt(limits.sessions())
+                    .putInt(limits.window());
             head.putLong(limits.sessionBytes()).putLong(limits.answerBytes()).putInt(limits.ended());
             head.putInt(ended.length);
             for (long id : ended) {
@@ -147,9 +149,9 @@ final class SessionSnapshot {
 
         private SessionTable begin() {
             int version = number(1).get();
-            if (version != VERSION) {
+            if (version < 1 || version > VERSION) {
                 throw new IllegalArgumentException("session snapshot has format " + version
-                        + ", this release knows format " + VERSION + ": start the release that wrote it");
+                        + ", this release knows formats up to " + VERSION + ": start the release that wrote it");
             }
             ByteBuffer bounds = number(28);
             Limits limits =

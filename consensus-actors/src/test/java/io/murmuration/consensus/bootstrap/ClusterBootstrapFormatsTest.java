@@ -44,6 +44,10 @@ class ClusterBootstrapFormatsTest {
                 new NodeAdvertisement("127.0.0.1:7100", 0xc1, 0, true, 3, NodeAdvertisement.State.ACCEPTED, 2),
                 list);
         presence(
+                "after a crash",
+                new NodeAdvertisement("h:1", 0xc1, 5, true, 3, NodeAdvertisement.State.INITIALISED, 8, -3),
+                list);
+        presence(
                 "initialised",
                 new NodeAdvertisement("h:1", 0xc1, -1, false, 0, NodeAdvertisement.State.INITIALISED, 2),
                 list);

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -22,14 +23,17 @@ class SessionFormatTest {
                 "session a1, lease false, 5000 ms: [FORGOTTEN, REPEATED 0102, NEW, FORGOTTEN, REPEATED 07]",
                 "session a2, lease true, 6000 ms: []",
                 "open a3: ENDED");
+        List<String> withOwner = new ArrayList<>(facts);
+        withOwner.add(2, "SessionOwner[process=177, endsOnCrash=true]");
         return FormatList.stored("session")
                 .format("table of sessions", facts, value -> bytes(table().freeze()), SessionFormatTest::facts)
+                .format("table with owners", withOwner, value -> bytes(table().freeze(true)), SessionFormatTest::facts)
                 .tests();
     }
 
     private static SessionTable table() {
         SessionTable table = new SessionTable(new Limits(20, 16, 4, 2_000, 8));
-        table.open(0xa1, 5_000, false);
+        table.open(0xa1, 5_000, false, new SessionOwner(0xb1, true));
         table.open(0xa2, 6_000, true);
         table.open(0xa3, 7_000, false);
         table.close(0xa3);
@@ -63,7 +67,15 @@ class SessionFormatTest {
                                 : known.toString());
             }
             facts.add(String.format(
-                    "session %x, lease %s, %d ms: %s", id, table.isLease(id), table.ttlMillis(id), answers));
+                    Locale.ROOT,
+                    "session %x, lease %s, %d ms: %s",
+                    id,
+                    table.isLease(id),
+                    table.ttlMillis(id),
+                    answers));
+            if (table.owner(id) != null) {
+                facts.add(table.owner(id).toString());
+            }
         }
         facts.add("open a3: " + table.open(0xa3, 1, false));
         return facts;

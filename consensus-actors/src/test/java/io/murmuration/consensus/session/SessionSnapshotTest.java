@@ -175,12 +175,12 @@ class SessionSnapshotTest {
     @Test
     void aNewerFormatIsRefusedByName() {
         byte[] newer = all(new SessionTable().freeze());
-        newer[0] = 2;
+        newer[0] = 3;
 
         assertThatThrownBy(() -> restored(cut(newer, 100)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("format 2")
-                .hasMessageContaining("format 1");
+                .hasMessageContaining("format 3")
+                .hasMessageContaining("formats up to 2");
     }
 
     private static byte[] all(Chunks chunks) {

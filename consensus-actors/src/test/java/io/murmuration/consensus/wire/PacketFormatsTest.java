@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.format.FormatList;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +43,10 @@ class PacketFormatsTest {
         FormatList list = FormatList.exchanged("links");
         for (LinkFrame frame : SamplePackets.frames()) {
             list.format(
-                    frame.getClass().getSimpleName(),
+                    frame.getClass().getSimpleName()
+                            + (frame instanceof LinkFrame.Welcome welcome && welcome.uid() != 0
+                                    ? " of an observer"
+                                    : ""),
                     frame,
                     value -> {
                         ByteBuffer bytes = ByteBuffer.allocate(links.encodedSize(value));
@@ -62,7 +64,8 @@ class PacketFormatsTest {
                 new RandomPackets(1).oneOfEach().stream().map(this::kindOf).toList();
 
         assertThat(packets().stream().map(this::kindOf)).containsAll(random);
-        assertThat(Arrays.stream(LinkFrame.class.getPermittedSubclasses())).hasSameSizeAs(SamplePackets.frames());
+        assertThat(SamplePackets.frames().stream().map(Object::getClass).distinct())
+                .hasSameSizeAs(LinkFrame.class.getPermittedSubclasses());
     }
 
     private static List<Packet> packets() {

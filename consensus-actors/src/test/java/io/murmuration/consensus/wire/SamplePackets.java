@@ -147,6 +147,8 @@ final class SamplePackets {
         return List.of(
                 new LinkFrame.Greeting(1, 2, 3, "shop", 0xc1, "alpha", "127.0.0.1:7100"),
                 new LinkFrame.Welcome(1, 0xc1, "alpha"),
+                new LinkFrame.Welcome(1, 0xc1, "alpha", 7, "127.0.0.1 7300"),
+                new LinkFrame.Goodbye(),
                 new LinkFrame.Refused("why"),
                 new LinkFrame.Identify(0xc1));
     }
