@@ -20,7 +20,12 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         description = "Simulates a cluster in virtual time: it forms, members join, crash and pause, the network is "
                 + "partitioned and heals. The same options give the same run.",
-        subcommands = {SimulateRaftCommand.class, SimulateStackCommand.class, SimulateScenarioCommand.class},
+        subcommands = {
+            SimulateRaftCommand.class,
+            SimulateStackCommand.class,
+            SimulateScenarioCommand.class,
+            SimulateCompareCommand.class
+        },
         footer = {
             "",
             "Exit code 1 if the views did not converge in time, or a node declared a member of its own side dead."

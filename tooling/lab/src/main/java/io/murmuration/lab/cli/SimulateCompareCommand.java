@@ -1,0 +1,11 @@
+package io.murmuration.lab.cli;
+
+import picocli.CommandLine.Command;
+
+/** Groups the comparisons with other algorithms. */
+@Command(
+        name = "compare",
+        description = "Compares Murmuration with other algorithms, under the same faults in virtual time.",
+        subcommands = CompareDetectorsCommand.class,
+        mixinStandardHelpOptions = true)
+final class SimulateCompareCommand {}
