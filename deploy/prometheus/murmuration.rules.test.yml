@@ -175,6 +175,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'murmuration_clock_skew_seconds{job="bad",instance="a"}', values: '3x20'}
+      - {series: 'murmuration_clock_skew_bound_seconds{job="bad",instance="a"}', values: '0.5x20'}
+      - {series: 'murmuration_clock_skew_seconds{job="good",instance="b"}', values: '3x20'}
+      - {series: 'murmuration_clock_skew_bound_seconds{job="good",instance="b"}', values: '5x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationClocksDiffer
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: Clocks of bad differ by 3s
+              description: The logs of the nodes say which clock is off. Check the time service of its machine.
+
+  - interval: 1m
+    input_series:
       - {series: 'murmuration_log_sync_seconds_bucket{job="bad",instance="a",group="store",le="0.536870912"}', values: '0+90x30'}
       - {series: 'murmuration_log_sync_seconds_bucket{job="bad",instance="a",group="store",le="1.073741824"}', values: '0+100x30'}
       - {series: 'murmuration_log_sync_seconds_bucket{job="bad",instance="a",group="store",le="+Inf"}', values: '0+100x30'}

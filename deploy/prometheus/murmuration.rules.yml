@@ -69,6 +69,14 @@ groups:
           summary: "{{ $labels.instance }} is suspected again and again, and lives"
           description: "Its packets are lost or late, or its process pauses."
 
+      - alert: MurmurationClocksDiffer
+        expr: max by (job) (murmuration_clock_skew_seconds > murmuration_clock_skew_bound_seconds)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Clocks of {{ $labels.job }} differ by {{ $value | humanizeDuration }}"
+          description: "The logs of the nodes say which clock is off. Check the time service of its machine."
+
       - alert: MurmurationSlowDisk
         expr: |
           histogram_quantile(0.99,

@@ -8,6 +8,7 @@ import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.swim.SwimMessage;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The channels of this node. Each is started when it is first used; until then it costs nothing,
- * and its messages are ignored. Thread-safe.
+ * and its messages are ignored. Clocks run on every node: from their first message, or soon after
+ * the node has met another. Thread-safe.
  */
 final class Channels {
 
@@ -32,11 +34,16 @@ final class Channels {
         }
     }
 
+    /** The clocks start so much later, when the start of the node is over. */
+    private static final Duration CLOCKS_DELAY = Duration.ofSeconds(5);
+
     private final ActorSystem<?> system;
     private final PublishedView published;
     private final AtomicReferenceArray<@Nullable RunningChannel<?>> running =
             new AtomicReferenceArray<>(Kind.values().length);
     private volatile @Nullable ActorRef<MembershipActor.Command> membership;
+    private volatile @Nullable Clocks clocks;
+    private volatile boolean clocksPlanned;
 
     Channels(ActorSystem<?> system, PublishedView published) {
         this.system = system;
@@ -47,6 +54,11 @@ final class Channels {
     /** Sets the actor that sends the packets. */
     void sendThrough(ActorRef<MembershipActor.Command> actor) {
         membership = actor;
+    }
+
+    /** Sets what starts the channel of the clocks. */
+    void startClocksWith(Clocks starter) {
+        clocks = starter;
     }
 
     ActorSystem<?> system() {
@@ -78,13 +90,32 @@ final class Channels {
 
     /** Passes a message of a member to its channel. */
     void arrived(NodeId from, SwimMessage.Data data) {
+        if (data.channel() == Kind.CLOCKS.number) {
+            startClocks();
+        }
         RunningChannel<?> channel = data.channel() < running.length() ? running.get(data.channel()) : null;
         if (channel != null) {
             channel.arrived(new Peer(from.name(), from.uid()), data.body());
         }
     }
 
+    private void startClocks() {
+        Clocks starter = clocks;
+        if (starter != null && running.get(Kind.CLOCKS.number) == null) {
+            try {
+                starter.start();
+            } catch (IllegalStateException terminating) {
+                // An actor system that terminates starts no actors.
+                clocks = null;
+            }
+        }
+    }
+
     private void viewChanged() {
+        if (!clocksPlanned && published.view().byName().size() > 1) {
+            clocksPlanned = true;
+            system.scheduler().scheduleOnce(CLOCKS_DELAY, this::startClocks, system.executionContext());
+        }
         for (int i = 0; i < running.length(); i++) {
             RunningChannel<?> channel = running.get(i);
             if (channel != null) {

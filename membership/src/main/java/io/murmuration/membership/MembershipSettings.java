@@ -32,8 +32,11 @@ import org.jspecify.annotations.Nullable;
  * @param network the addresses of the node
  * @param discovery how it finds other nodes
  * @param swim settings of the membership protocol
+ * @param maxClockSkew difference between the wall clocks of members beyond which a warning is
+ *     logged; 1 ms or more
  */
-public record MembershipSettings(String name, Tags tags, Network network, Discovery discovery, SwimSettings swim) {
+public record MembershipSettings(
+        String name, Tags tags, Network network, Discovery discovery, SwimSettings swim, Duration maxClockSkew) {
 
     /** The configuration path of the settings. */
     public static final String ROOT = "murmuration.membership";
@@ -52,6 +55,7 @@ public record MembershipSettings(String name, Tags tags, Network network, Discov
             "discovery.method",
             "discovery.interval",
             "tags",
+            "max-clock-skew",
             "profiles");
 
     private static final SortedSet<String> PROFILE_KEYS = SettingsReader.keys(
@@ -167,6 +171,14 @@ public record MembershipSettings(String name, Tags tags, Network network, Discov
             throw new IllegalArgumentException(
                     "name = '" + name + "': must be 1 to 64 visible ASCII characters, or empty for host:port");
         }
+        if (maxClockSkew.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("max-clock-skew must be 1 ms or more: " + maxClockSkew);
+        }
+    }
+
+    /** Uses the default of {@code max-clock-skew}. */
+    public MembershipSettings(String name, Tags tags, Network network, Discovery discovery, SwimSettings swim) {
+        this(name, tags, network, discovery, swim, Duration.ofMillis(500));
     }
 
     /** Returns the default settings. */
@@ -190,7 +202,12 @@ public record MembershipSettings(String name, Tags tags, Network network, Discov
         plain.refuseUnknown(known);
         SettingsReader all = new SettingsReader(ROOT, own.withFallback(profile(own, plain)));
         return all.made(() -> new MembershipSettings(
-                all.text("name"), new Tags(all.textsByKey("tags")), network(all, secured), discovery(all), swim(all)));
+                all.text("name"),
+                new Tags(all.textsByKey("tags")),
+                network(all, secured),
+                discovery(all),
+                swim(all),
+                all.duration("max-clock-skew")));
     }
 
     private static Config profile(Config own, SettingsReader plain) {

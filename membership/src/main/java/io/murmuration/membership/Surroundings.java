@@ -7,6 +7,7 @@ import akka.actor.typed.ExtensionSetup;
 import io.murmuration.membership.transport.Sealing;
 import io.murmuration.membership.transport.Transport;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +25,26 @@ import org.jspecify.annotations.Nullable;
  * @param seeds source of seeds for random generators and of ids; no two calls on any node may
  *     return the same value
  * @param transport creates the transport of membership packets
+ * @param wallMicros the wall clock in microseconds since 1970, for {@link Clocks} and {@link
+ *     SharedState}; called from any thread
  */
 public record Surroundings(
-        LongSupplier nanoClock, LongSupplier seeds, Function<MembershipSettings.Network, Transport> transport)
+        LongSupplier nanoClock,
+        LongSupplier seeds,
+        Function<MembershipSettings.Network, Transport> transport,
+        LongSupplier wallMicros)
         implements Extension {
+
+    /** Uses the wall clock of the machine. */
+    public Surroundings(
+            LongSupplier nanoClock, LongSupplier seeds, Function<MembershipSettings.Network, Transport> transport) {
+        this(nanoClock, seeds, transport, Surroundings::machineMicros);
+    }
+
+    private static long machineMicros() {
+        Instant now = Instant.now();
+        return now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
+    }
 
     /**
      * Returns the environment of {@code system}: that of the machine, unless {@link #setup} has

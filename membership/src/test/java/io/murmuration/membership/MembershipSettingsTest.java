@@ -41,6 +41,17 @@ class MembershipSettingsTest {
     }
 
     @Test
+    void theBoundOfTheClockSkewHasOneDefaultAndIsAtLeastAMillisecond() {
+        MembershipSettings all = MembershipSettings.defaults();
+
+        assertThat(new MembershipSettings(all.name(), all.tags(), all.network(), all.discovery(), all.swim()))
+                .isEqualTo(all);
+        assertThat(read("max-clock-skew = 2 s").maxClockSkew()).isEqualTo(Duration.ofSeconds(2));
+        assertThatThrownBy(() -> read("max-clock-skew = 0 s"))
+                .hasMessageStartingWith("murmuration.membership.max-clock-skew must be 1 ms or more");
+    }
+
+    @Test
     void blocksWithoutEffectAreLogged() {
         Logger logger = (Logger) LoggerFactory.getLogger(SettingsReader.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();

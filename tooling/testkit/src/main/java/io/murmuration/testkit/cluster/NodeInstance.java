@@ -53,7 +53,8 @@ final class NodeInstance {
         Surroundings runtime = new Surroundings(
                 lane.virtualTimeLoop::nowNanos,
                 seeds,
-                network -> new InMemoryTransport(lane.links.datagrams, Links.address(lane.node)));
+                network -> new InMemoryTransport(lane.links.datagrams, Links.address(lane.node)),
+                () -> lane.virtualTimeLoop.nowNanos() / 1_000);
         ActorSystemSetup setup = ActorSystemSetup.create(
                 BootstrapSetup.create(start.config()),
                 Surroundings.setup(runtime),

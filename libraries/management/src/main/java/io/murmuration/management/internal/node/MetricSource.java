@@ -73,6 +73,7 @@ public final class MetricSource {
         return membership.stats().thenCombine(ofConsensus(), (stats, ofConsensus) -> {
             List<Metric> metrics = new ArrayList<>(NodeMetrics.of(membership.view(), stats));
             metrics.addAll(ofConsensus);
+            metrics.addAll(NodeMetrics.ofClocksAndSharedState(membership));
             metrics.add(NodeMetrics.of(Recording.of(system)));
             coordination.ifPresent(known -> {
                 metrics.addAll(NodeMetrics.of(known.locks().stats()));

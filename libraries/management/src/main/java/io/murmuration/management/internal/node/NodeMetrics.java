@@ -6,6 +6,7 @@ import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.management.internal.http.Metric.Kind;
 import io.murmuration.management.internal.http.Metric.Sample;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipStats;
 import io.murmuration.membership.Recording;
 import io.murmuration.membership.member.Member;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** Converts the counters of a node to metrics. */
 final class NodeMetrics {
@@ -120,6 +122,25 @@ final class NodeMetrics {
         to.add(new Metric("murmuration_packets_dropped_total", Kind.COUNTER, "Packets dropped, by cause", drops));
     }
 
+    /** Returns the metrics of the clocks and of shared state. */
+    static List<Metric> ofClocksAndSharedState(Membership membership) {
+        return List.of(
+                seconds(
+                        Kind.GAUGE,
+                        "murmuration_clock_skew_seconds",
+                        "By how much this node's wall clock differs at least from that of a checked member",
+                        membership.clocks().largestSkew()),
+                seconds(
+                        Kind.GAUGE,
+                        "murmuration_clock_skew_bound_seconds",
+                        "The skew beyond which a warning is logged",
+                        membership.settings().maxClockSkew()),
+                Metric.gauge(
+                        "murmuration_shared_state_bytes",
+                        "Size of this node's copy of shared state, as its limit counts it",
+                        membership.shared().stats().bytes()));
+    }
+
     /** Returns the metric of the records for replays. */
     static Metric of(Recording recording) {
         return Metric.counter(
@@ -207,6 +228,6 @@ final class NodeMetrics {
     }
 
     private static Metric seconds(Kind kind, String name, String help, Duration time) {
-        return new Metric(name, kind, help, List.of(new Sample(Map.of(), time.toNanos() / 1e9)));
+        return new Metric(name, kind, help, List.of(new Sample(Map.of(), TimeUnit.NANOSECONDS.convert(time) / 1e9)));
     }
 }
