@@ -79,6 +79,10 @@ final class MeasuredCluster implements AutoCloseable {
             host.create(node, SEED);
             host.join(node);
             host.awaitDone();
+            if (contender == Contender.SCALECUBE && node != SEED) {
+                // The gossip of many joins at once overloads a small machine, and its time-outs cause more.
+                reports.last(News.UP, node, base.subList(0, node - SEED), Reports.PATIENCE);
+            }
         }
         for (int node : base) {
             List<Integer> others = base.stream().filter(other -> other != node).toList();

@@ -186,6 +186,7 @@ public final class MembershipRounds {
             step.take(cluster);
         } catch (IOException | InterruptedException | RuntimeException e) {
             failed.add(cluster);
+            cluster.close(); // it may be busy, and disturb the others
             progress.accept(cluster.contender().label() + " has failed: " + e);
             if (e instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
