@@ -49,9 +49,9 @@ public final class SharedMap {
     }
 
     /**
-     * Calls {@code listener} with the result of {@link #entries}, now and after changes, one call at a
-     * time, on {@code executor}. A slow listener skips to the newest result. Its exceptions are
-     * logged, and the calls continue.
+     * Calls {@code listener} with the result of {@link #entries}, now and after changes, one call
+     * at a time, on {@code executor}. A slow listener skips to the newest result. Its exceptions
+     * are logged, and the calls continue.
      */
     public Membership.Listening subscribe(Consumer<? super SortedMap<String, String>> listener, Executor executor) {
         return shared.subscribe(name, this::entries, listener, executor);

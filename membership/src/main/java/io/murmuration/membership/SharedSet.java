@@ -49,9 +49,9 @@ public final class SharedSet {
     }
 
     /**
-     * Calls {@code listener} with the result of {@link #elements}, now and after changes, one call at a
-     * time, on {@code executor}. A slow listener skips to the newest result. Its exceptions are
-     * logged, and the calls continue.
+     * Calls {@code listener} with the result of {@link #elements}, now and after changes, one call
+     * at a time, on {@code executor}. A slow listener skips to the newest result. Its exceptions
+     * are logged, and the calls continue.
      */
     public Membership.Listening subscribe(Consumer<? super SortedSet<String>> listener, Executor executor) {
         return shared.subscribe(name, this::elements, listener, executor);
