@@ -238,7 +238,7 @@ class TopicCommandsTest {
         assertThat(at("alpha", "user grant ann press").code()).isZero();
 
         assertThat(at("alpha", "event alarm" + ann).code()).isZero();
-        assertThat(at("alpha", "query alarm" + ann).err()).contains("may not read event alarm");
+        assertThat(at("alpha", "query alarm" + ann).err()).startsWith("murmuration: user ann may not read event alarm");
         assertThat(at("alpha", "query --answer alarm" + ann, "true").err()).contains("may not read");
         assertThat(at("alpha", "event news" + ann).err()).contains("may not write event news");
         assertThat(at("alpha", "query news" + ann).err()).contains("may not write");
