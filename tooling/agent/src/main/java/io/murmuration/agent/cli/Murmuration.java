@@ -46,6 +46,7 @@ public final class Murmuration implements Runnable {
             MembersCommand.class,
             EventCommand.class,
             QueryCommand.class,
+            RttCommand.class,
             LogCommand.class,
             ReplayCommand.class,
             ElectCommand.class,

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Events and queries in a cluster with keys: alpha has the store, beta only gossips. */
+/** Events, queries and round trips with keys: alpha has the store, beta only gossips. */
 class TopicCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);
@@ -246,6 +246,18 @@ class TopicCommandsTest {
         Run follower = at("alpha", "event --follow news" + ann).begun();
         assertThat(at("alpha", "user revoke ann press").code()).isZero();
         assertThat(follower.err()).contains("following news", "the stream has ended", "may not read event news");
+    }
+
+    @Test
+    void roundTripsAreMeasuredToAllMembersAndBetweenTwo() {
+        assertThat(at("alpha", "rtt").out()).matches("MEMBER +RTT +SKEW\\Rbeta +[0-9.]+ ms +[+-][0-9.]+ ms");
+        assertThat(at("alpha", "rtt beta").out()).matches("alpha to beta and back: [0-9.]+ ms");
+        assertThat(at("alpha", "rtt beta alpha").out()).matches("beta to alpha and back: [0-9.]+ ms");
+
+        Run unknown = at("alpha", "rtt gamma");
+        assertThat(unknown.err()).contains("gamma");
+        assertThat(unknown.code()).isEqualTo(ExitCode.FAILED);
+        assertThatThrownBy(() -> client().get("/rtt?from=beta")).hasMessageContaining("needs 'to'");
     }
 
     @Test

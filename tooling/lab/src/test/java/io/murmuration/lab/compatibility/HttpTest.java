@@ -66,6 +66,7 @@ class HttpTest {
         http.ask("GET", "/health/ready");
         http.ask("GET", "/health/ready?agreement");
         http.ask("GET", "/stats");
+        http.ask("GET", "/rtt");
         http.follow("/events?name=deploy", "event", () -> http.ask("POST", "/events?name=deploy&tag=zone=b", "v2"));
         http.ask("POST", "/queries?name=load&tag=zone=b&timeout_ms=60000");
         http.ask("POST", "/queries/answer?name=load&id=1");

@@ -51,6 +51,7 @@ final class Routes {
         answer("DELETE", "/members", NODE, MEMBERS, own::remove);
         answer("GET", "/members", NODE, USER, own::members);
         events("/members/events", USER, node::listen);
+        answer("GET", "/rtt", MEMBER, USER, new RttRoute(node)::measure);
         answer("POST", "/leave", LEAVE, MEMBERS, own::leave);
         answer("PUT", "/tags", MEMBER, MEMBERS, own::tags);
         answer("GET", "/backup", MEMBER, BY_STORE, backup::send);
