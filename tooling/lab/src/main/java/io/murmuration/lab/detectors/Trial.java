@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
 /**
- * One run of one detector. The cluster forms and rests for a minute. During the faults, false
+ * One run of one detector. The cluster forms and comes to rest. During the faults, false
  * deaths and traffic are counted. Then nodes crash one by one, while loss, cut links and pauses go
  * on, which gives the detection time. The faults depend on the seed, and not on the detector.
  */
@@ -25,7 +25,8 @@ final class Trial {
     private static final int CRASHES = 21;
     private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(4);
     private static final Duration MAX_DETECTION = Duration.ofSeconds(40);
-    private static final Duration REST = Duration.ofMinutes(1);
+    private static final Duration MIN_REST = Duration.ofMinutes(1);
+    private static final Duration REST_PER_NODE = Duration.ofMillis(100);
     private static final Duration MAX_FORMING = Duration.ofMinutes(20);
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -93,7 +94,9 @@ final class Trial {
             throw new IllegalStateException("the cluster has not formed in " + MAX_FORMING + ": " + plan);
         }
         agreements.clear();
-        simulation.run(REST);
+        // Each node still repeats the news of each join, which takes longer with more nodes.
+        Duration rest = REST_PER_NODE.multipliedBy(nodes());
+        simulation.run(rest.compareTo(MIN_REST) > 0 ? rest : MIN_REST);
     }
 
     private Outcome.Traffic trafficOf(Duration length) {
