@@ -158,11 +158,11 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
                         Duration.ofSeconds(1),
                         4,
                         2,
-                        Duration.ofMillis(250),
-                        8,
+                        Duration.ofMillis(125),
+                        32,
                         PathEstimate.Settings.lan(),
                         PauseMeter.Settings.standard()),
-                new Silence(Duration.ofSeconds(4), Duration.ofSeconds(7), Duration.ofMillis(800), 5e-3, 1.5e-3),
+                new Silence(Duration.ofSeconds(4), Duration.ofSeconds(7), Duration.ofMillis(800), 1, 1.5e-3),
                 new Spread(Duration.ofMillis(200), 3, 4, 1_368, 4_096),
                 new Upkeep(
                         Duration.ofMillis(250),
@@ -177,7 +177,7 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
     public static SwimSettings fast() {
         SwimSettings lan = lan();
         return lan.withSilence(
-                new Silence(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofMillis(600), 5e-2, 2e-2));
+                new Silence(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofMillis(600), 2, 2e-2));
     }
 
     /** Returns the settings for members on different continents or with slow links. */
