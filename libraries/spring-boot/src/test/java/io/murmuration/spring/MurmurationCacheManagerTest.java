@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.murmuration.membership.LocalCache;
 import io.murmuration.membership.Membership;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -19,7 +21,7 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
-import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -46,7 +48,8 @@ class MurmurationCacheManagerTest {
         // tag::spring-cache
         @Bean
         CacheManager cacheManager(Membership membership) {
-            CacheManager local = new ConcurrentMapCacheManager();
+            CaffeineCacheManager local = new CaffeineCacheManager();
+            local.setCacheSpecification("maximumSize=10000");
             return new MurmurationCacheManager(local, membership, Duration.ofMinutes(5));
         }
         // end::spring-cache
@@ -170,6 +173,29 @@ class MurmurationCacheManagerTest {
                     .as("article %d", article)
                     .isEqualTo("new");
         }
+    }
+
+    @Test
+    void aCacheOfCaffeineWithoutSpringDropsALoadThatAClearHasOvertaken() {
+        LocalCache<Long, String> reader = caffeine(first);
+        LocalCache<Long, String> writer = caffeine(second);
+
+        reader.get(1L, article -> {
+            writer.invalidateAll();
+            until(() -> reader.stats().invalidations() == 1);
+            return "old";
+        });
+
+        assertThat(reader.get(1L, article -> "new")).isEqualTo("new");
+        assertThat(reader.getIfPresent(1L)).isEqualTo("new");
+    }
+
+    private static LocalCache<Long, String> caffeine(ConfigurableApplicationContext context) {
+        return context.getBean(Membership.class)
+                .cache(
+                        "plain",
+                        Duration.ofMinutes(5),
+                        Caffeine.newBuilder().maximumSize(10_000).build().asMap());
     }
 
     @Test
