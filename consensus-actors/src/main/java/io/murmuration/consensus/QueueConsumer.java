@@ -55,7 +55,10 @@ public final class QueueConsumer implements AutoCloseable {
                 Reason.NO_QUORUM, "queue '" + queue.name() + "' cannot be read: the cluster has not answered yet");
     }
 
-    /** Registers it under the session of this node's consumers, and again each time that session is lost. */
+    /**
+     * Registers it under the session of this node's consumers, and again each time that session is
+     * lost.
+     */
     QueueConsumer begin() {
         client.consumerSession()
                 .whenComplete((session, failure) -> client.run(() -> {

@@ -173,5 +173,8 @@ final class EventLine {
         fields.put("silence_ms", evidence.silence().toMillis());
         fields.put("phi", evidence.phi());
         fields.put("quorum", evidence.quorum());
+        if (evidence.refused()) {
+            fields.put("refused", true);
+        }
     }
 }

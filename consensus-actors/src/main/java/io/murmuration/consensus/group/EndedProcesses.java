@@ -4,6 +4,7 @@ import io.murmuration.consensus.session.SessionOwner;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The processes whose sessions end before their TTL (S-11). Every replica keeps them, since the
@@ -15,7 +16,7 @@ final class EndedProcesses {
     private static final long CRASH_NANOS = 5_000_000_000L;
 
     private final Map<Long, Long> crashedNanos = new LinkedHashMap<>();
-    private Set<Long> replaced = Set.of();
+    private Set<Long> replaced = new TreeSet<>();
     private boolean changed;
 
     /** Membership has declared a process dead because its port refuses. */

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * session a full TTL from its election, less the time that a {@link RenewalRecord} accounts for
  * (S-6).
  *
- * <p>A session may expire later than its TTL, never earlier (S-3), unless its owner has ended. Time during which the leader was
- * paused, or had no majority, does not count. Whether it does is known with the next {@link #due},
- * so renewals take effect then: a session never has more than its TTL left.
+ * <p>A session may expire later than its TTL, never earlier (S-3), unless its owner has ended. Time
+ * during which the leader was paused, or had no majority, does not count. Whether it does is known
+ * with the next {@link #due}, so renewals take effect then: a session never has more than its TTL
+ * left.
  *
  * <p>A renewal is O(1), also in the next tick; an expiry is O(log n). Pure and
  * single-threaded; times are monotonic nanoseconds that may overflow.

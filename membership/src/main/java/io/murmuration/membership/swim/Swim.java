@@ -398,7 +398,10 @@ public final class Swim {
         }
     }
 
-    /** Passes {@code data} to {@code out} as a packet, if {@code to} is a live member. Changes nothing. */
+    /**
+     * Passes {@code data} to {@code out} as a packet, if {@code to} is a live member. Changes
+     * nothing.
+     */
     public void address(NodeId to, SwimMessage.Data data, BiConsumer<Address, Packet> out) {
         Entry entry = table.find(to);
         if (entry != null && entry.isLive() && joining.stage() != Joining.Stage.OVER) {

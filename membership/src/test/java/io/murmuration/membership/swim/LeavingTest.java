@@ -216,7 +216,7 @@ class LeavingTest {
         cores.crash("b");
         cores.crash("c");
         cores.run(15_000);
-        assertThat(a.state("b")).isEqualTo(MemberState.ALIVE);
+        assertThat(a.state("b").isLive()).isTrue();
 
         cores.call(a, swim -> swim.remove("b", cores.clock(), a));
 

@@ -45,6 +45,9 @@ final class ReportWords {
         List<String> observers = new ArrayList<>();
         report.path("observers").forEach(observer -> observers.add(observer.asText()));
         String who = observers.isEmpty() ? "no known node" : String.join(" and ", observers);
+        if (report.path("refused").asBoolean()) {
+            return "its port refuses " + who;
+        }
         return String.format(
                 Locale.ROOT,
                 "%s had not heard from it for %.1f s (phi %.1f)",

@@ -23,6 +23,7 @@ final class LockStory {
     private final LostLocks losses;
     private final String node;
     private final Map<Long, Client> clients = new HashMap<>();
+    private final Set<Long> ownerless = new HashSet<>();
     private final Set<Long> told = new HashSet<>();
 
     LockStory(Timeline timeline, LostLocks losses, String node) {
@@ -56,6 +57,8 @@ final class LockStory {
             }
         } else if (input instanceof SessionInput.Opened opened) {
             clients.put(opened.session(), new Client(opened.ttlMillis() * MILLI, now));
+        } else if (input instanceof SessionInput.OwnerEnded ended) {
+            ownerless.add(ended.session());
         } else if (input instanceof SessionInput.Renewed renewed) {
             long heardAt = now - (replay.nowNanos() - renewed.arrivedNanos());
             clients.merge(
@@ -88,6 +91,11 @@ final class LockStory {
 
     private void expired(long session, long now) {
         Client client = clients.remove(session);
+        if (ownerless.remove(session)) {
+            tell(session, now, "lets the session expire: its process has crashed, or was replaced by a new one");
+            losses.silent(session, now, "took its process for ended");
+            return;
+        }
         if (client == null) {
             tell(session, now, "lets the session expire: its client was not heard for its time to live");
             return;

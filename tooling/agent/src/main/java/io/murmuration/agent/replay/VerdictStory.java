@@ -60,6 +60,10 @@ final class VerdictStory {
         now = wallNanos;
         if (replay.input() instanceof SwimInput.Received received) {
             received(received.from(), received.packet());
+        } else if (replay.input() instanceof SwimInput.ConnectionBroken broken) {
+            String about = broken.subject().name();
+            String what = broken.refuses() ? "is refused by the port of " : "loses its connection with ";
+            tell(about, what, what + about);
         }
         for (Object effect : replay.effects()) {
             if (effect instanceof SwimReplay.Sent sent) {
@@ -110,6 +114,8 @@ final class VerdictStory {
             } else {
                 tell(about, "accuse " + sender, "hears that " + sender + " has not heard " + about + " for " + silence);
             }
+        } else if (message instanceof SwimMessage.PortRefuses vote) {
+            tell(vote.subject().name(), "vote " + sender, "hears that " + sender + " votes: dead, its port refuses");
         } else if (message instanceof SwimMessage.Heard heard) {
             String about = heard.subject().name();
             String ago = heard.agoMillis() < 0
@@ -155,6 +161,9 @@ final class VerdictStory {
     }
 
     private static String found(Evidence evidence) {
+        if (evidence.refused()) {
+            return "its port had refused " + Text.names(evidence.observers());
+        }
         return Text.names(evidence.observers()) + " had heard nothing from it for "
                 + Text.span(evidence.silence().toNanos());
     }

@@ -62,7 +62,9 @@ public final class MemberHost {
     @FunctionalInterface
     public interface Library {
 
-        /** Prepares a node that will join {@code seed}. The first node of a cluster is its own seed. */
+        /**
+         * Prepares a node that will join {@code seed}. The first node of a cluster is its own seed.
+         */
         Node create(int node, int seed) throws Exception;
     }
 

@@ -13,8 +13,8 @@ public enum Contender {
     AKKA("akka"),
 
     /**
-     * The lightest nodes that have a TCP port: they have started consensus, and wait for a group that
-     * nobody founds. All their traffic is that of membership.
+     * The lightest nodes that have a TCP port: they have started consensus, and wait for a group
+     * that nobody founds. All their traffic is that of membership.
      */
     OURS("Murmuration"),
 

@@ -28,7 +28,9 @@ final class MeasuredCluster implements AutoCloseable {
     /** For so long after an event, or until all know of it, no other cluster has one. */
     private static final Duration ALONE = Duration.ofSeconds(1);
 
-    /** Gossip about an event ends within this time. A random part of a probe's interval is added. */
+    /**
+     * Gossip about an event ends within this time. A random part of a probe's interval is added.
+     */
     private static final long REST_MILLIS = 2_000;
 
     private static final long PROBE_MILLIS = 1_000;
@@ -80,7 +82,8 @@ final class MeasuredCluster implements AutoCloseable {
             host.join(node);
             host.awaitDone();
             if (contender == Contender.SCALECUBE && node != SEED) {
-                // The gossip of many joins at once overloads a small machine, and its time-outs cause more.
+                // The gossip of many joins at once overloads a small machine, and its time-outs
+                // cause more.
                 reports.last(News.UP, node, base.subList(0, node - SEED), Reports.PATIENCE);
             }
         }
@@ -180,7 +183,10 @@ final class MeasuredCluster implements AutoCloseable {
         return node;
     }
 
-    /** Causes an event, and notes how long it takes until all base nodes know. Returns when it began. */
+    /**
+     * Causes an event, and notes how long it takes until all base nodes know. Returns when it
+     * began.
+     */
     private long measure(Measure measure, News news, int node, Event event) throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(REST_MILLIS + random.nextLong(PROBE_MILLIS));
         long begun;

@@ -16,9 +16,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Measures the contenders, one size after the other. Most of a measurement is waiting, so the clusters
- * of one size run at the same time, each in its own network namespace. JVMs start only while
- * nothing is measured.
+ * Measures the contenders, one size after the other. Most of a measurement is waiting, so the
+ * clusters of one size run at the same time, each in its own network namespace. JVMs start only
+ * while nothing is measured.
  */
 public final class MembershipRounds {
 
@@ -28,7 +28,10 @@ public final class MembershipRounds {
     /** Processes wait for so many rounds at most. */
     private static final int PREPARED_ROUNDS = 3;
 
-    /** serf exchanges its whole state once in this time, which it adds for each doubling beyond 32 nodes. */
+    /**
+     * serf exchanges its whole state once in this time, which it adds for each doubling beyond 32
+     * nodes.
+     */
     private static final Duration EXCHANGE = Duration.ofSeconds(30);
 
     private static final int EXCHANGE_NODES = 32;
@@ -45,7 +48,8 @@ public final class MembershipRounds {
      * What to measure.
      *
      * @param processes whether each base node is a process; else those of a JVM library share one
-     * @param idle how long traffic is counted; zero for the time in which each node of serf exchanges its state once
+     * @param idle how long traffic is counted; zero for the time in which each node of serf
+     *     exchanges its state once
      */
     public record Plan(List<Contender> contenders, List<Integer> sizes, int rounds, boolean processes, Duration idle) {}
 

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The processes of one cluster, and their loopback interface: their own, if Linux grants a namespace. */
+/**
+ * The processes of one cluster, and their loopback interface: their own, if Linux grants a
+ * namespace.
+ */
 final class Network implements AutoCloseable {
 
     private static final String HOLD = "ip link set lo up && command -v nsenter && exec cat";

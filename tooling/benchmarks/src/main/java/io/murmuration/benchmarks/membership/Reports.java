@@ -11,10 +11,15 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** When each node of a cluster first reported some news, by the clock of this process. Thread-safe. */
+/**
+ * When each node of a cluster first reported some news, by the clock of this process. Thread-safe.
+ */
 final class Reports {
 
-    /** News that gossip has missed comes with a full exchange, which serf's 60 nodes make once a minute. */
+    /**
+     * News that gossip has missed comes with a full exchange, which serf's 60 nodes make once a
+     * minute.
+     */
     static final Duration PATIENCE = Duration.ofSeconds(150);
 
     private record Topic(News news, int subject) {}
@@ -36,7 +41,10 @@ final class Reports {
         return of(news, subject).values().stream().mapToLong(Long::longValue).min();
     }
 
-    /** Waits until all of these nodes have reported this, or the time is over; returns those that have not. */
+    /**
+     * Waits until all of these nodes have reported this, or the time is over; returns those that
+     * have not.
+     */
     synchronized List<Integer> await(News news, int subject, List<Integer> observers, Duration time)
             throws InterruptedException {
         long end = System.nanoTime() + time.toNanos();

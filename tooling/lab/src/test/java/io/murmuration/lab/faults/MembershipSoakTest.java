@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Ten processes without clients for half an hour: three voters and seven learners. Again and again
  * gossip is lost while some are killed and others paused, and afterwards all views must agree. One
  * node lives through all of it, and must not use more in the last quarter than in the second. The
- * properties {@code murmuration.soak.minutes} and {@code murmuration.soak.seed} set the duration and
- * the seed.
+ * properties {@code murmuration.soak.minutes} and {@code murmuration.soak.seed} set the duration
+ * and the seed.
  */
 @Tag("long")
 @ExtendWith(WholeMachine.class)
@@ -92,8 +92,8 @@ class MembershipSoakTest {
     }
 
     /**
-     * Every other node gossips through a relay. The rest advertise the addresses that they have bound,
-     * as the evidence of a crash requires.
+     * Every other node gossips through a relay. The rest advertise the addresses that they have
+     * bound, as the evidence of a crash requires.
      */
     private void describeNodes() throws IOException {
         List<Integer> ports = FreePorts.find(3 * NODES, new Random());
@@ -176,7 +176,10 @@ class MembershipSoakTest {
         }
     }
 
-    /** Waits until each node sees the present process of each node as alive; returns how long that took. */
+    /**
+     * Waits until each node sees the present process of each node as alive; returns how long that
+     * took.
+     */
     private long awaitAgreement() throws InterruptedException {
         List<String> names = nodes.stream().map(StoreProcess::name).toList();
         long begin = timeline.nowMillis();

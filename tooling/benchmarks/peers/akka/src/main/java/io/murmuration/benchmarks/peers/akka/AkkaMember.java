@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A member of Akka Cluster with the default settings, over Artery's TCP. A member has failed when it
- * is unreachable, and has left with the first event that says so.
+ * A member of Akka Cluster with the default settings, over Artery's TCP. A member has failed when
+ * it is unreachable, and has left with the first event that says so.
  */
 final class AkkaMember implements MemberHost.Node {
 
@@ -70,7 +70,9 @@ final class AkkaMember implements MemberHost.Node {
         system.getWhenTerminated().toCompletableFuture().join();
     }
 
-    /** No node becomes a member while another is unreachable, so this does what an operator would. */
+    /**
+     * No node becomes a member while another is unreachable, so this does what an operator would.
+     */
     @Override
     public void forget(int member) throws InterruptedException {
         Address address = address(member);
