@@ -40,6 +40,11 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
+    <!-- For plots as PNG files. What it needs for other formats stays out. -->
+    <dependency>
+      <groupId>org.knowm.xchart</groupId><artifactId>xchart</artifactId><version>3.8.8</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-akka-lease</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-fencing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-micrometer</artifactId><scope>test</scope></dependency>

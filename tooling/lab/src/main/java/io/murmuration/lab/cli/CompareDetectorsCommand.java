@@ -1,23 +1,27 @@
 package io.murmuration.lab.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.agent.cli.CommandFailure;
 import io.murmuration.agent.cli.ExitCode;
 import io.murmuration.lab.detectors.Comparison;
 import io.murmuration.lab.detectors.Detector;
 import io.murmuration.lab.detectors.Scenario;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Compares failure detectors in virtual time, and prints the tables. */
+/** Compares failure detectors in virtual time, prints the tables and draws the plots. */
 @Command(
         name = "detectors",
         description = "Compares Murmuration's failure detection with models of memberlist and Akka Cluster: false "
@@ -51,6 +55,9 @@ final class CompareDetectorsCommand implements Callable<Integer> {
     @Option(names = "--seed", description = "Seed of all random choices (default: ${DEFAULT-VALUE}).")
     private long seed = 1;
 
+    @Option(names = "--plots", paramLabel = "DIR", description = "Draw the plots as PNG files in this directory.")
+    private @Nullable Path plots;
+
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
@@ -58,6 +65,13 @@ final class CompareDetectorsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         List<Comparison.Plan> plans = plans();
         List<Scenario> scenarios = scenarios();
+        try {
+            if (plots != null) {
+                Files.createDirectories(plots);
+            }
+        } catch (IOException e) {
+            throw new ParameterException(spec.commandLine(), "--plots must be a directory that can be created: " + e);
+        }
         List<Comparison.Row> rows = new ArrayList<>();
         List<DetectorsReport.Idle> idle = new ArrayList<>();
         for (Comparison.Plan plan : plans) {
@@ -85,6 +99,13 @@ final class CompareDetectorsCommand implements Callable<Integer> {
             report.lines().forEach(out::println);
         }
         out.flush();
+        try {
+            if (plots != null) {
+                DetectorsPlots.draw(report, plots);
+            }
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.FAILED, "cannot write the plots to " + plots + ": " + e, e);
+        }
     }
 
     private List<Comparison.Plan> plans() {

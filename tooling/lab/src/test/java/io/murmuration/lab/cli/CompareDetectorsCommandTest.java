@@ -10,7 +10,11 @@ import io.murmuration.lab.detectors.Scenario;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import javax.imageio.ImageIO;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -29,9 +33,13 @@ class CompareDetectorsCommandTest {
     }
 
     @Test
-    void theTableHasEachModelTunedAndWithItsDefault() {
-        assertThat(run("--nodes 50 --minutes 3 --scenarios loss-1")).isEqualTo(ExitCode.OK);
+    void eachModelIsShownTunedAndWithItsDefaultAndIsDrawn(@TempDir Path plots) throws IOException {
+        assertThat(run("--nodes 50 --minutes 3 --scenarios loss-1,idle --plots", plots.toString()))
+                .isEqualTo(ExitCode.OK);
 
+        for (String file : List.of("false-deaths-50.png", "detection-50.png", "idle.png")) {
+            assertThat(ImageIO.read(plots.resolve(file).toFile()).getWidth()).isEqualTo(1_300);
+        }
         assertThat(out.toString().lines())
                 .contains("50 nodes, 3 minutes of each scenario, seed 1")
                 .anyMatch(line -> line.matches("loss-1 +Murmuration +\\d+ .*"))
