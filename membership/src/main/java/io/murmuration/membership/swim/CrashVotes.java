@@ -163,7 +163,7 @@ final class CrashVotes {
     private void step(Case known) {
         known.stepAt = known.steps < PROBES ? node.nowNanos() + patienceNanos() / PROBES : Node.NEVER;
         if (known.answered) {
-            long agoMillis = known.subject.sinceHeard(node.runningNanos()) / 1_000_000;
+            long agoMillis = known.subject.sinceReceived(node.nowNanos()) / 1_000_000;
             tellObservers(known, new SwimMessage.Heard(known.id, known.incarnation, agoMillis));
         } else if (known.steps < PROBES) {
             node.counters.probes++;

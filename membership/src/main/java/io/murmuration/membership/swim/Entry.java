@@ -31,6 +31,9 @@ final class Entry extends ViewSync.Peer {
      */
     long heardAt;
 
+    /** When this node last received a packet of the member, with its own pauses counted. */
+    long receivedAt;
+
     /** Whether this node has ever received a packet of the member. */
     boolean heard;
 
@@ -99,10 +102,10 @@ final class Entry extends ViewSync.Peer {
 
     /**
      * Returns the time since this node last received a packet of the member; an hour if it never
-     * has.
+     * has. It is told to others or compared with their claims, so this node's pauses count.
      */
-    long sinceHeard(long running) {
-        return heard ? running - heardAt : NEVER_HEARD_NANOS;
+    long sinceReceived(long now) {
+        return heard ? now - receivedAt : NEVER_HEARD_NANOS;
     }
 
     /** Returns whether {@code id} is the other live node with this name. */

@@ -60,7 +60,7 @@ final class IndirectProbes {
             if (node.nowNanos() >= job.nackAt()) {
                 jobs.remove();
                 Entry target = job.target();
-                long heardAgo = target.heard ? Math.max(0, node.runningNanos() - target.heardAt) / 1_000_000 : -1;
+                long heardAgo = target.heard ? target.sinceReceived(node.nowNanos()) / 1_000_000 : -1;
                 node.send(job.requester(), new SwimMessage.Nack(job.requesterSeq(), target.id(), heardAgo));
             }
         }

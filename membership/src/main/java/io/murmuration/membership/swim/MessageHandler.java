@@ -156,9 +156,13 @@ final class MessageHandler {
             // receive. So isolated nodes find each other again.
             return;
         }
+        if (node.isolated) {
+            prober.onPause(0); // Probes that were missed meanwhile say nothing about other members.
+        }
         isolation.heard();
         if (sender.isLive()) {
             sender.heardAt = node.runningNanos();
+            sender.receivedAt = node.nowNanos();
             sender.heard = true;
             prober.heard(sender);
         }

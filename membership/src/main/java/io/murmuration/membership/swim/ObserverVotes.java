@@ -36,7 +36,7 @@ final class ObserverVotes {
         }
         probeTarget.accusedAt = node.nowNanos();
         // The time since the last packet of the member, not since this node started to probe it.
-        long silenceMillis = Math.max(0, probeTarget.sinceHeard(node.runningNanos())) / 1_000_000;
+        long silenceMillis = Math.max(0, probeTarget.sinceHeard(node)) / 1_000_000;
         SwimMessage accusation = new SwimMessage.Accuse(
                 probeTarget.subject.id(), probeTarget.subject.record.incarnation(), silenceMillis, lethal);
         for (Entry observer : answeringObservers(probeTarget)) {

@@ -69,9 +69,15 @@ final class ProbeTarget {
         this.detector = detector;
     }
 
-    /** Returns the time since any node received a packet of the member, as far as known. */
-    long sinceHeard(long running) {
-        return detector.sinceHeard(running, subject.sinceHeard(running));
+    /**
+     * Returns the time since any node received a packet of the member, for other nodes. After a
+     * pause, reports of others are older than they say, so only this node's own packets count.
+     */
+    long sinceHeard(Node node) {
+        long own = subject.sinceReceived(node.nowNanos());
+        boolean paused = node.nowNanos() - node.pauseEndedAt
+                < node.settings.silence().ceiling().toNanos();
+        return paused ? own : detector.sinceHeard(node.runningNanos(), own);
     }
 
     /** Returns how long the member has been silent since this node started to probe it. */

@@ -63,7 +63,7 @@ final class Prober {
         this.memberUpdates = memberUpdates;
         this.observerVotes = new ObserverVotes(node, table, memberUpdates);
         this.limits = node.settings.silence().limits();
-        this.nextRandomAt = node.randomUpTo(randomInterval());
+        this.nextRandomAt = randomInterval() == 0 ? Node.NEVER : node.randomUpTo(randomInterval());
     }
 
     private long randomInterval() {
@@ -425,9 +425,7 @@ final class Prober {
         }
         ProbeTarget probeTarget = find(subject);
         long claimed = accusation.silenceMillis() * 1_000_000;
-        long ago = probeTarget != null
-                ? probeTarget.sinceHeard(node.runningNanos())
-                : subject.sinceHeard(node.runningNanos());
+        long ago = probeTarget != null ? probeTarget.sinceHeard(node) : subject.sinceReceived(node.nowNanos());
         boolean outdated = accusation.incarnation() < subject.record.incarnation();
         boolean fresher = outdated || ago + FRESHER_NANOS < claimed;
         if (fresher || !accusation.lethal()) {

@@ -26,7 +26,7 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
      * @param indirect number of indirect probes when a probe is not answered; 0 to 8
      * @param suspectInterval time between two probes of a member that does not answer; 10 ms or
      *     more
-     * @param randomEvery after so many intervals a random member is probed as well; 1 or more
+     * @param randomEvery after so many intervals a random member is probed as well; 0 = never
      * @param path when a probe counts as unanswered
      * @param pauses how the pauses of this process are measured
      */
@@ -44,7 +44,7 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
             check(observers >= 1 && observers <= 8, "probe.observers must be from 1 to 8", observers);
             check(indirect >= 0 && indirect <= 8, "probe.indirect must be from 0 to 8", indirect);
             check(suspectInterval.toMillis() >= 10, "probe.suspect-interval must be 10 ms or more", suspectInterval);
-            check(randomEvery >= 1, "probe.random-every must be 1 or more", randomEvery);
+            check(randomEvery >= 0, "probe.random-every must be 0 or more", randomEvery);
         }
     }
 
@@ -159,10 +159,10 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
                         4,
                         2,
                         Duration.ofMillis(125),
-                        32,
+                        0,
                         PathEstimate.Settings.lan(),
                         PauseMeter.Settings.standard()),
-                new Silence(Duration.ofSeconds(4), Duration.ofSeconds(7), Duration.ofMillis(800), 1, 1.5e-3),
+                new Silence(Duration.ofSeconds(4), Duration.ofSeconds(7), Duration.ofMillis(800), 5, 1.5e-3),
                 new Spread(Duration.ofMillis(200), 3, 4, 1_368, 4_096),
                 new Upkeep(
                         Duration.ofMillis(250),
@@ -177,7 +177,7 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
     public static SwimSettings fast() {
         SwimSettings lan = lan();
         return lan.withSilence(
-                new Silence(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofMillis(600), 2, 2e-2));
+                new Silence(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofMillis(600), 5, 2e-2));
     }
 
     /** Returns the settings for members on different continents or with slow links. */

@@ -166,7 +166,7 @@ final class UpdateFilter {
     private void onAccusation(MemberClaim claim, Entry entry) {
         Evidence evidence = claim.evidence();
         long silence = evidence == null ? 0 : evidence.silence().toNanos();
-        boolean heardSince = node.runningNanos() - entry.heardAt < silence;
+        boolean heardSince = entry.sinceReceived(node.nowNanos()) < silence;
         boolean dead = claim.record().state() == MemberState.DEAD;
         boolean confirmed = dead && isConfirmed(evidence, node.runningNanos() - silence);
         if (heardSince || (dead && !confirmed)) {
