@@ -128,13 +128,11 @@ final class CrashVotes {
         }
     }
 
-    /** Probes again: an answer may have waited while this process was paused. */
+    /** Waits longer: an answer may have arrived while this process was paused. */
     void onPause() {
         for (Case known : cases.values()) {
-            if (known.refused) {
-                known.voters.remove(table.self());
-                known.steps = 0;
-                known.stepAt = node.nowNanos();
+            if (known.stepAt != Node.NEVER) {
+                known.stepAt = node.nowNanos() + patienceNanos() / PROBES;
             }
         }
     }
@@ -161,7 +159,8 @@ final class CrashVotes {
 
     /** Sends a probe or says that the member lives. After the last probe, this node votes. */
     private void step(Case known) {
-        known.stepAt = known.steps < PROBES ? node.nowNanos() + patienceNanos() / PROBES : Node.NEVER;
+        long from = known.steps == 0 ? node.nowNanos() : known.stepAt;
+        known.stepAt = known.steps < PROBES ? from + patienceNanos() / PROBES : Node.NEVER;
         if (known.answered) {
             long agoMillis = known.subject.sinceReceived(node.nowNanos()) / 1_000_000;
             tellObservers(known, new SwimMessage.Heard(known.id, known.incarnation, agoMillis));
@@ -181,7 +180,7 @@ final class CrashVotes {
 
     /** Returns how long the probes must stay without an answer. */
     private long patienceNanos() {
-        return Math.max(node.settings.probe().path().minTimeout().toNanos(), 2 * node.anyPath.rttNanos());
+        return Math.max(node.settings.probe().path().minTimeout().toNanos() / 2, 2 * node.anyPath.rttNanos());
     }
 
     private void tellObservers(Case known, SwimMessage message) {

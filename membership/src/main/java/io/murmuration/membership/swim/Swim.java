@@ -215,12 +215,14 @@ public final class Swim {
 
     private void enter(long nowNanos, Effects effects) {
         long paused = node.enter(nowNanos, effects);
+        if (paused > 0) {
+            crashVotes.onPause();
+        }
         // A pause shorter than every probe timeout invalidates no probe. Node.enter has already
         // subtracted it from all silences.
         if (paused >= node.settings.probe().path().minTimeout().toNanos()) {
             node.health.failed(1);
             prober.onPause(paused);
-            crashVotes.onPause();
             if (paused >= 1_000_000_000) {
                 effects.note(new Effects.Note.Paused(paused / 1_000_000));
             }

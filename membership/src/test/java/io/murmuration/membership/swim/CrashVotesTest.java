@@ -41,12 +41,12 @@ class CrashVotesTest {
     }
 
     @Test
-    void allOfTenKnowOfACrashAfter110Milliseconds() {
+    void allOfTenKnowOfACrashAfter60Milliseconds() {
         Cores cores = Cores.formed("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
         cores.crash("a");
 
         refuse(cores, cores.get("b").swim.observersOf("a"));
-        cores.run(110);
+        cores.run(60);
 
         assertThat(failures(cores)).hasSize(9).allSatisfy(failed -> {
             assertThat(failed.evidence().refused()).isTrue();
@@ -73,7 +73,7 @@ class CrashVotesTest {
         cores.crash("a");
 
         refuse(cores, List.of("b"));
-        cores.run(110);
+        cores.run(60);
 
         assertThat(cores.get("b").state("a")).isEqualTo(MemberState.DEAD);
     }
@@ -91,7 +91,7 @@ class CrashVotesTest {
         assertThat(failures(together)).hasSize(3);
 
         refuse(apart, List.of("d"));
-        apart.run(110);
+        apart.run(60);
         assertThat(failures(apart)).hasSize(3);
     }
 
@@ -117,7 +117,7 @@ class CrashVotesTest {
                 .filter(flight -> flight.between("a", "b") && flight.message() instanceof SwimMessage.Ack)
                 .findFirst()
                 .orElseThrow());
-        cores.run(110);
+        cores.run(60);
 
         assertThat(cores.get("b").sent("c", SwimMessage.PortRefuses.class)).isEmpty();
         assertThat(cores.get("c").state("a")).isEqualTo(MemberState.DEAD);
@@ -128,9 +128,9 @@ class CrashVotesTest {
         Cores cores = Cores.formed("a", "b");
         cores.lose(flight -> true);
         refuse(cores, List.of("b"));
-        cores.run(60);
+        cores.run(30);
         cores.lose(flight -> false);
-        cores.run(7);
+        cores.run(4);
 
         cores.pause("b");
         cores.run(1_000);

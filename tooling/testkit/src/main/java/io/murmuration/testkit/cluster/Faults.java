@@ -107,7 +107,7 @@ public final class Faults {
 
     /**
      * Kills a node as SIGKILL would: it stops at once, its connections break, and its written data
-     * stays. Its observers know of it after 100 ms.
+     * stays. Its observers know of it within 100 ms.
      */
     public void crash(Node node) {
         if (node.state() == State.CRASHED) {
