@@ -145,7 +145,9 @@ public record NodeAdvertisement(
                         Integer.parseInt(fields.get(3)),
                         state,
                         fields.size() < 8 ? FeatureLevel.FIRST : Integer.parseInt(fields.get(7)),
-                        fields.size() < 9 ? 0 : Long.parseUnsignedLong(fields.get(8), 16));
+                        fields.size() > 8 && fields.get(8).matches("[0-9a-f]{1,16}")
+                                ? Long.parseUnsignedLong(fields.get(8), 16)
+                                : 0);
             }
         }
         throw new IllegalArgumentException("'" + text + "' has no state that this release knows");

@@ -23,6 +23,7 @@ import io.murmuration.consensus.exchange.Request.Reseat;
 import io.murmuration.consensus.exchange.Request.TransferLeader;
 import io.murmuration.consensus.session.SessionOwner;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes the requests of clients. The frequent kinds are checked first. */
 final class RequestCodec {
@@ -71,9 +72,7 @@ final class RequestCodec {
             case WireNumbers.QUERY -> new Query(id, ValueCodec.readMode(in), in.bytes());
             case WireNumbers.KEEP_ALIVE -> new KeepAlive(id, in.longs());
             case WireNumbers.ACK_WATCH -> new AckWatch(id, in.i8());
-            case WireNumbers.OPEN_SESSION ->
-                new OpenSession(
-                        id, in.i8(), in.i8(), in.flag(), in.hasMore() ? new SessionOwner(in.i8(), in.flag()) : null);
+            case WireNumbers.OPEN_SESSION -> new OpenSession(id, in.i8(), in.i8(), in.flag(), readOwner(in));
             case WireNumbers.CLOSE_SESSION -> new CloseSession(id, in.i8());
             case WireNumbers.DESCRIBE_SESSION -> new DescribeSession(id, in.i8());
             case WireNumbers.LIST_SESSIONS -> new ListSessions(id);
@@ -179,5 +178,10 @@ final class RequestCodec {
             out.u1(kindOf(as.request()));
             write(as.request(), out);
         }
+    }
+
+    private static @Nullable SessionOwner readOwner(PacketReader in) {
+        long process = in.hasMore(SessionOwner.BYTES) ? in.i8() : 0;
+        return process == 0 ? null : new SessionOwner(process, in.flag());
     }
 }

@@ -24,7 +24,6 @@ import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
-import io.murmuration.consensus.session.SessionOwner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -113,8 +112,7 @@ final class RandomPackets {
     private List<Request> requests() {
         return List.of(
                 new Request.Command(number(), number(), count(), count(), bytes()),
-                new Request.OpenSession(
-                        number(), number(), count(), flag(), flag() ? null : new SessionOwner(number(), flag())),
+                new Request.OpenSession(number(), number(), count(), flag()),
                 new Request.CloseSession(number(), number()),
                 new Request.KeepAlive(number(), longs()),
                 new Request.Query(number(), mode(), bytes()),

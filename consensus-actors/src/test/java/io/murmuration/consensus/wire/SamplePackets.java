@@ -27,6 +27,7 @@ import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.session.SessionOwner;
 import java.time.Duration;
 import java.util.List;
 
@@ -76,6 +77,7 @@ final class SamplePackets {
         return List.of(
                 new Request.Command(1, 2, 3, 4, BYTES),
                 new Request.OpenSession(1, 2, 30_000, true),
+                new Request.OpenSession(1, 2, 30_000, false, new SessionOwner(3, true)),
                 new Request.CloseSession(1, 2),
                 new Request.KeepAlive(1, new long[] {2, -3}),
                 new Request.Query(1, ReadMode.LINEARIZABLE, BYTES),
