@@ -9,6 +9,7 @@ import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.swim.SwimMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -97,6 +98,31 @@ final class Channels {
         if (channel != null) {
             channel.arrived(new Peer(from.name(), from.uid()), data.body());
         }
+    }
+
+    /** Tells the channels that this node will leave. */
+    void prepareToLeave() {
+        for (int i = 0; i < running.length(); i++) {
+            RunningChannel<?> channel = running.get(i);
+            if (channel != null) {
+                channel.call((each, nowNanos) -> {
+                    each.prepareToLeave(nowNanos);
+                    return true;
+                });
+            }
+        }
+    }
+
+    /** Returns the channels that need more time before this node leaves. */
+    List<Kind> unfinished() {
+        List<Kind> unfinished = new ArrayList<>();
+        for (Kind kind : Kind.values()) {
+            RunningChannel<?> channel = running.get(kind.number);
+            if (channel != null && !channel.call(Channel::mayLeave)) {
+                unfinished.add(kind);
+            }
+        }
+        return unfinished;
     }
 
     private void startClocks() {

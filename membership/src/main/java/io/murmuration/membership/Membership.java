@@ -135,10 +135,14 @@ public final class Membership implements Extension {
      * To join again, start a new actor system. Coordinated shutdown calls this method in the phase
      * {@code cluster-leave}.
      *
-     * @return completes when other members have acknowledged, or after {@code leave.timeout}
+     * <p>First the node sends its queued messages of topics and hands its shared state to another
+     * member, for at most {@code leave.timeout}.
+     *
+     * @return completes when other members have acknowledged, or after that time again
      */
     public CompletionStage<Done> leave() {
-        Duration timeout = settings.swim().upkeep().leaveTimeout().plus(ASK_TIMEOUT);
+        Duration timeout =
+                settings.swim().upkeep().leaveTimeout().multipliedBy(2).plus(ASK_TIMEOUT);
         return AskPattern.ask(node.manager(), MembershipCommand.Leave::new, timeout, system.scheduler());
     }
 

@@ -105,7 +105,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     enum Wake implements Command {
         TICK,
         DISCOVER,
-        REBIND
+        REBIND,
+        LEAVE
     }
 
     /** The actors and objects that the actor uses. */
@@ -128,6 +129,9 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     private static final Duration RETRY = Duration.ofSeconds(1);
     /** Doubled before the first look-up. */
     private static final Duration FIRST_PAUSE_ALONE = Duration.ofMillis(500);
+
+    /** So often a node that will leave asks its channels whether they have finished. */
+    private static final Duration LEAVE_CHECK = Duration.ofMillis(10);
 
     private static final int MAX_WAITING = 1_000;
 
@@ -164,6 +168,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     private Duration pauseAlone = FIRST_PAUSE_ALONE;
     private boolean viewReplaced;
     private long nowNanos;
+    private long leaveByNanos;
 
     private MembershipActor(
             ActorContext<Command> context,
@@ -190,6 +195,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                 .onMessage(SendData.class, this::onSendData)
                 .onMessageEquals(Wake.DISCOVER, this::onDiscover)
                 .onMessageEquals(Wake.REBIND, this::onRebind)
+                .onMessageEquals(Wake.LEAVE, this::leaveAfterChannels)
                 .onMessage(FollowSubjects.class, this::onFollowSubjects)
                 .onMessage(ConnectionBroken.class, this::onConnectionBroken)
                 .onMessage(Found.class, this::onFound)
@@ -439,6 +445,29 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         if (core == null || stage == Stage.OVER) {
             over(new JoinFailed("this node has left: to come back, start a new actor system"));
             return this;
+        } else if (leaveRequests.size() > 1) {
+            return this;
+        }
+        leaveByNanos =
+                nanoClock.getAsLong() + settings.swim().upkeep().leaveTimeout().toNanos();
+        parts.channels().prepareToLeave();
+        return leaveAfterChannels();
+    }
+
+    /** Members ignore the data of a node that has left, so the channels finish first. */
+    private Behavior<Command> leaveAfterChannels() {
+        List<Channels.Kind> unfinished = stage == Stage.UP ? parts.channels().unfinished() : List.of();
+        if (!unfinished.isEmpty()) {
+            if (nanoClock.getAsLong() - leaveByNanos < 0) {
+                timers.startSingleTimer(Wake.LEAVE, LEAVE_CHECK);
+                return this;
+            }
+            getContext()
+                    .getLog()
+                    .warn(
+                            "last messages or writes may be lost, since this node leaves before they are sent:"
+                                    + " of={} advice=raise murmuration.membership.leave.timeout",
+                            unfinished);
         }
         return with((running, now) -> running.leave(now, effects));
     }

@@ -71,7 +71,7 @@ record MembershipNode(
                 () -> AskPattern.ask(
                         manager,
                         MembershipCommand.Leave::new,
-                        settings.swim().upkeep().leaveTimeout().plusSeconds(1),
+                        settings.swim().upkeep().leaveTimeout().multipliedBy(2).plusSeconds(1),
                         system.scheduler()));
     }
 

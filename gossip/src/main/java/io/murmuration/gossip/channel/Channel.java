@@ -47,4 +47,12 @@ public interface Channel {
 
     /** Returns the time until the next {@link #tick} has something to do, or {@link #NEVER}. */
     long untilTickNanos(long nowNanos);
+
+    /** Says that this node will leave, as soon as {@link #mayLeave} or after a limited time. */
+    default void prepareToLeave(long nowNanos) {}
+
+    /** Returns whether all that came before {@link #prepareToLeave} is sent. */
+    default boolean mayLeave(long nowNanos) {
+        return true;
+    }
 }

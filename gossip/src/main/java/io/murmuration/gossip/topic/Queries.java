@@ -64,6 +64,16 @@ final class Queries {
         }
     }
 
+    /** Stops waiting for a process that is no member any more. */
+    void gone(Peer member) {
+        for (Map.Entry<Long, Open> query : new ArrayList<>(open.entrySet())) {
+            TreeSet<Peer> waiting = query.getValue().waiting();
+            if (waiting.remove(member) && waiting.isEmpty()) {
+                end(query.getKey());
+            }
+        }
+    }
+
     void tick(long nowNanos) {
         if (untilTickNanos(nowNanos) > 0) {
             return;

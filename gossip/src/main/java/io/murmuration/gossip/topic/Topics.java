@@ -5,6 +5,7 @@ import io.murmuration.gossip.channel.Peer;
 import io.murmuration.gossip.view.LamportClock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -62,6 +63,7 @@ public final class Topics implements Channel {
     private final LamportClock clock = new LamportClock();
     private Peer self;
     private Audience everybody = new Audience(List.of(), true);
+    private boolean leaving;
     private long sent;
     private long refused;
     private long received;
@@ -162,6 +164,13 @@ public final class Topics implements Channel {
         } else if (others.equals(everybody.others())) {
             return;
         }
+        if (!leaving) {
+            for (Peer former : everybody.others()) {
+                if (Collections.binarySearch(others, former) < 0) {
+                    queries.gone(former);
+                }
+            }
+        }
         this.self = self;
         everybody = new Audience(List.copyOf(others), true);
         outbox.members(everybody.others(), nowNanos);
@@ -193,6 +202,17 @@ public final class Topics implements Channel {
     public long untilTickNanos(long nowNanos) {
         long packets = Math.min(outbox.untilTickNanos(nowNanos), inbox.untilTickNanos(nowNanos));
         return Math.min(packets, queries.untilTickNanos(nowNanos));
+    }
+
+    @Override
+    public void prepareToLeave(long nowNanos) {
+        leaving = true;
+        outbox.prepareToLeave();
+    }
+
+    @Override
+    public boolean mayLeave(long nowNanos) {
+        return outbox.mayLeave(nowNanos);
     }
 
     private void receiveNotes(Peer from, long number, ByteBuffer message, long nowNanos) {

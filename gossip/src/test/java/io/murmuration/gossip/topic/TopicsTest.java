@@ -99,6 +99,20 @@ class TopicsTest {
     }
 
     @Test
+    void aSenderThatKeepsPublishingMayLeaveAllTheSame() {
+        a.publish("before");
+        a.topics.prepareToLeave(network.now());
+
+        for (int i = 0; i < 40; i++) {
+            assertThat(a.topics.mayLeave(network.now())).isFalse();
+            a.publish("later " + i);
+            network.run(10);
+        }
+
+        assertThat(a.topics.mayLeave(network.now())).isTrue();
+    }
+
+    @Test
     void aMessageHasALaterTimeThanThoseThatItsSenderHasReceived() {
         List<Long> times = new ArrayList<>();
         c.onNote = note -> times.add(note.time());
