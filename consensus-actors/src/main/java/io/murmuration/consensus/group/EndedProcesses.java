@@ -46,8 +46,12 @@ final class EndedProcesses {
         return was && !(crashedNanos.isEmpty() && replaced.isEmpty());
     }
 
+    boolean isReplaced(SessionOwner owner) {
+        return replaced.contains(owner.process());
+    }
+
     boolean endsSessionOf(SessionOwner owner) {
-        return replaced.contains(owner.process()) || (owner.endsOnCrash() && crashedNanos.containsKey(owner.process()));
+        return isReplaced(owner) || (owner.endsOnCrash() && crashedNanos.containsKey(owner.process()));
     }
 
     private void forgetOld(long nowNanos) {

@@ -54,6 +54,13 @@ public sealed interface GroupEvent {
     record Active() implements GroupEvent {}
 
     /**
+     * This leader ends a session before its TTL.
+     *
+     * @param proven whether a new process holds the directory of its owner; else its port refuses
+     */
+    record OwnerEnded(long session, boolean proven) implements GroupEvent {}
+
+    /**
      * This replica has acknowledged more than its log holds, so its data directory is an old copy.
      * It does not take part in the group.
      *

@@ -122,6 +122,7 @@ final class SessionHandler {
                 SessionOwner owner = context.state.sessions().owner(session);
                 if (owner != null && ended.endsSessionOf(owner)) {
                     keeper.ownerEnded(session);
+                    context.effects.publish(new GroupEvent.OwnerEnded(session, ended.isReplaced(owner)));
                 }
             }
         }

@@ -232,6 +232,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     private void begin() {
+        boolean observable = settings.role() == CoordinationSettings.Role.VOTER
+                && !settings.network().artery();
+        if (settings.client().core().endsSessionsOnCrash() && !observable) {
+            LOG.warn("client.end-sessions-on-crash has no effect: it needs role = voter and transport = sockets");
+        }
         if (!settings.contacts().addresses().isEmpty()) {
             ReplicaAddresses given = new ReplicaAddresses(settings.contacts(), runtime.nowNanos());
             replicaAddresses = given;

@@ -620,6 +620,13 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     new AuditLog.Deed(audit.action(), audit.what(), audit.refusal(), audit.revision()));
             return;
         }
+        if (event instanceof GroupEvent.OwnerEnded ended) {
+            LOG.info(
+                    "session ends before its TTL: session={} reason={}",
+                    Long.toHexString(ended.session()),
+                    ended.proven() ? "its node runs as a new process" : "the port of its process refuses");
+            return;
+        }
         observer.published(event);
         parts.events().accept(event);
     }
