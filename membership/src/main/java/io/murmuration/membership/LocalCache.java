@@ -3,7 +3,6 @@ package io.murmuration.membership;
 import akka.annotation.InternalApi;
 import io.murmuration.gossip.cache.Invalidation;
 import io.murmuration.gossip.cache.StampedCache;
-import io.murmuration.gossip.topic.Note;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -84,6 +83,9 @@ public final class LocalCache<K, V> implements AutoCloseable {
     private record Load<V>(StampedCache.Stamp stamp, CompletableFuture<@Nullable V> value, Thread thread) {}
 
     private final Object lock = new Object();
+    /** What a topic's name leaves behind the prefix. */
+    private static final int MAX_NAME_LENGTH = 122;
+
     private final LocalTopics topics;
     private final String topic;
     private final Store store;
@@ -101,7 +103,10 @@ public final class LocalCache<K, V> implements AutoCloseable {
         checkMaxAge(maxAge);
         this.topics = topics;
         this.topic = "cache:" + name;
-        Note.checkTopic(topic);
+        if (!name.matches("[!-~]{1," + MAX_NAME_LENGTH + "}")) {
+            throw new IllegalArgumentException("the name of a cache must be 1 to " + MAX_NAME_LENGTH
+                    + " visible ASCII characters: '" + name + "'");
+        }
         this.store = Objects.requireNonNull(store);
         this.cache = new StampedCache(store, maxAge.toNanos());
         this.clock = clock;

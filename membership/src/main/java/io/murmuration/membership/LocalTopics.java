@@ -4,6 +4,7 @@ import akka.actor.typed.DispatcherSelector;
 import io.murmuration.gossip.channel.Peer;
 import io.murmuration.gossip.topic.Note;
 import io.murmuration.gossip.topic.Topics;
+import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
 import java.nio.ByteBuffer;
@@ -65,7 +66,17 @@ final class LocalTopics implements Topics.Receiver {
     }
 
     boolean publish(String topic, ByteBuffer body, TopicAudience to) {
-        return channel.join().call((topics, now) -> topics.publish(topic, body, select(topics, to), now));
+        return !hasLeft() && channel.join().call((topics, now) -> topics.publish(topic, body, select(topics, to), now));
+    }
+
+    boolean hasLeft() {
+        MembershipView view = channels.view();
+        return ended || view.member(view.self()).filter(self -> !self.isLive()).isPresent();
+    }
+
+    int count(TopicAudience of) {
+        Topics.Audience audience = channel.join().call((topics, now) -> select(topics, of));
+        return audience.others().size() + (audience.self() ? 1 : 0);
     }
 
     CompletionStage<Topic.Answers> query(String topic, ByteBuffer body, TopicAudience to, Duration timeout) {

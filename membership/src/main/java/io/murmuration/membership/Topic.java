@@ -118,6 +118,11 @@ public final class Topic {
             responses.forEach((name, bytes) -> texts.put(name, new String(bytes, StandardCharsets.UTF_8)));
             return Collections.unmodifiableSortedMap(texts);
         }
+
+        @Override
+        public String toString() {
+            return "Answers[responses=" + texts() + ", errors=" + errors + ", silent=" + silent + "]";
+        }
     }
 
     /**
@@ -162,17 +167,24 @@ public final class Topic {
         return new Topic(topics, name, audience.with(key, value));
     }
 
+    /** Returns to how many members a message would be sent now, this node included. */
+    public int members() {
+        return topics.count(audience);
+    }
+
     /**
      * Sends a message.
      *
      * @throws IllegalArgumentException if it has more than {@link #MAX_BYTES} bytes
-     * @throws IllegalStateException if this node has queued what it can send in 5 s; nobody gets
-     *     the message then
+     * @throws IllegalStateException if this node has queued what it can send in 5 s, or has left;
+     *     nobody gets the message then
      */
     public void publish(byte[] message) {
         if (!tryPublish(message)) {
-            throw new IllegalStateException("topic '" + name + "': the send queue of this node is full: "
-                    + "publish less, or try again in a moment");
+            throw new IllegalStateException("topic '" + name + "': "
+                    + (topics.hasLeft()
+                            ? "this node has left the cluster"
+                            : "the send queue of this node is full: publish less, or try again in a moment"));
         }
     }
 
@@ -181,7 +193,7 @@ public final class Topic {
         publish(message.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Like {@link #publish(byte[])}, but returns false if the queue is full. */
+    /** Like {@link #publish(byte[])}, but returns false if the message is not sent. */
     public boolean tryPublish(byte[] message) {
         return topics.publish(name, ByteBuffer.wrap(message.clone()), audience);
     }

@@ -51,7 +51,9 @@ final class EventCommand extends TopicOptions {
     int ask(NodeClient client) {
         String path = path("/events").toString();
         if (!follow) {
-            print(client.send("POST", path, payload()), sent -> List.of("event " + name() + " sent"));
+            JsonNode answer = client.send("POST", path, payload());
+            failed = answer.path("members").asInt() == 0;
+            print(answer, sent -> List.of(failed ? "no live member has these tags" : "event " + name() + " sent"));
         } else if (!client.followUntil(path, (type, event) -> onEvent(client, type, event))) {
             throw closed();
         }

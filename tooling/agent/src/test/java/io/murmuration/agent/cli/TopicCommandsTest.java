@@ -187,6 +187,7 @@ class TopicCommandsTest {
         Run nobody = at("alpha", "query name --tag role=none");
         assertThat(nobody.out()).isEqualTo("no live member has these tags");
         assertThat(nobody.code()).isEqualTo(ExitCode.FAILED);
+        assertThat(at("alpha", "event name x --tag role=none").code()).isEqualTo(ExitCode.FAILED);
     }
 
     @Test

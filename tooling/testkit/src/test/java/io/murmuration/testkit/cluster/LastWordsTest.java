@@ -1,6 +1,7 @@
 package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.membership.SharedMap;
 import io.murmuration.membership.Topic;
@@ -90,5 +91,33 @@ class LastWordsTest {
         assertThat(cluster.await(answers, Duration.ofSeconds(10)).silent())
                 .containsExactly(cluster.node(3).name());
         assertThat(answers.join().texts()).hasSize(2);
+    }
+
+    @Test
+    void aNodeThatHasLeftRefusesToPublish(Cluster cluster) {
+        Topic news = cluster.node(1).membership().topic("news");
+        assertThat(news.members()).isEqualTo(3);
+        assertThat(news.tagged("role", "none").members()).isZero();
+
+        timeToLeave(cluster, cluster.node(1));
+
+        assertThatThrownBy(() -> news.publish("late")).hasMessageContaining("has left");
+    }
+
+    @Test
+    void sharedStateIsReadyOnlyWithTheWritesOfTheOthers(Cluster cluster) {
+        cluster.await(cluster.node(1).membership().shared().ready());
+        SharedMap first = cluster.node(1).membership().shared().map("m");
+        for (int i = 0; i < 200; i++) {
+            first.put("key " + i, "x".repeat(10_000));
+        }
+        List<CompletableFuture<Integer>> sizes = List.of(cluster.node(2), cluster.node(3)).stream()
+                .map(node -> node.membership().shared())
+                .map(shared -> shared.ready()
+                        .thenApply(ready -> shared.map("m").size())
+                        .toCompletableFuture())
+                .toList();
+
+        assertThat(sizes).map(size -> cluster.await(size)).containsExactly(200, 200);
     }
 }

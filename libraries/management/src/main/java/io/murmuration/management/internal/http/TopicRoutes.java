@@ -28,7 +28,7 @@ final class TopicRoutes {
         Topic topic = audience(request);
         request.refuseOthers();
         return topic.tryPublish(payload(request))
-                ? Answer.json(200, about("sent", topic, node))
+                ? Answer.json(200, about("sent", topic, node).put("members", topic.members()))
                 : Answer.refused(Reason.OVERLOADED, "the send queue of this node is full: try again in a moment");
     }
 
