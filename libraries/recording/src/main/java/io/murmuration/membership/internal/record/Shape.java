@@ -15,7 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * @param fields of a record in their order, of other classes by name
  * @param isPart whether each instance belongs to one owner, because a field is not final, or refers
- *     to a function of its surroundings; others are values, which several owners may share
+ *     to a function of its surroundings or to an inner part of the core; others are values, which
+ *     several owners may share
  * @param hash of the names and types of the fields
  */
 record Shape(Class<?> type, List<Field> fields, boolean isPart, int hash) {
@@ -51,8 +52,15 @@ record Shape(Class<?> type, List<Field> fields, boolean isPart, int hash) {
             hash = 31 * hash + field.getName().hashCode();
             hash = 31 * hash + field.getType().getName().hashCode();
             isPart |= !Modifier.isFinal(field.getModifiers())
-                    || field.getType().getName().startsWith("java.util.function.");
+                    || field.getType().getName().startsWith("java.util.function.")
+                    || (!type.isRecord() && !Modifier.isPublic(type.getModifiers()) && changes(field.getType()));
         }
         return new Shape(type, List.copyOf(fields), isPart, hash);
+    }
+
+    private static boolean changes(Class<?> type) {
+        return type.getName().startsWith("io.murmuration.")
+                && !Modifier.isPublic(type.getModifiers())
+                && Arrays.stream(type.getDeclaredFields()).anyMatch(field -> !Modifier.isFinal(field.getModifiers()));
     }
 }
