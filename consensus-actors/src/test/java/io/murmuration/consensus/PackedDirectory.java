@@ -23,11 +23,15 @@ final class PackedDirectory {
     static void pack(Path directory, Path into) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(directory)) {
-            files = all.filter(Files::isRegularFile).sorted().toList();
+            files = all.filter(file ->
+                            Files.isRegularFile(file) && !file.getParent().endsWith("record"))
+                    .sorted()
+                    .toList();
         }
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(into))) {
             for (Path file : files) {
-                byte[] content = Files.readAllBytes(file);
+                // The note in the lock file is about one machine.
+                byte[] content = file.endsWith("lock") ? new byte[0] : Files.readAllBytes(file);
                 int end = content.length;
                 while (end > 0 && content[end - 1] == 0) {
                     end--;

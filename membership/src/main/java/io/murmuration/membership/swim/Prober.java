@@ -47,7 +47,6 @@ final class Prober {
     private final MemberTable table;
     private final MemberUpdates memberUpdates;
     private final ObserverVotes observerVotes;
-    private final FailureDetector.Limits limits;
     private final Map<String, ProbeTarget> bySubject = new LinkedHashMap<>();
     private final List<ProbeTarget> due = new ArrayList<>();
     private final List<Entry> roundRobin = new ArrayList<>();
@@ -62,7 +61,6 @@ final class Prober {
         this.table = table;
         this.memberUpdates = memberUpdates;
         this.observerVotes = new ObserverVotes(node, table, memberUpdates);
-        this.limits = node.settings.silence().limits();
         this.nextRandomAt = randomInterval() == 0 ? Node.NEVER : node.randomUpTo(randomInterval());
     }
 
@@ -302,6 +300,7 @@ final class Prober {
     }
 
     private ProbeTarget addTarget(Entry subject, long since) {
+        FailureDetector.Limits limits = node.settings.silence().limits(table.size());
         ProbeTarget probeTarget = new ProbeTarget(
                 subject, new PathEstimate(node.settings.probe().path()), new FailureDetector(limits, since));
         bySubject.put(subject.name(), probeTarget);

@@ -80,12 +80,16 @@ public record SwimSettings(String cluster, Probe probe, Silence silence, Spread 
             check(falseDeathsPerHour > 0, "silence.false-deaths-per-hour must be above zero", falseDeathsPerHour);
         }
 
-        FailureDetector.Limits limits() {
+        /**
+         * Returns the limits in a cluster of so many members. Each suspicion is gossiped to all, so
+         * more than 64 members may cause only five false ones an hour together.
+         */
+        FailureDetector.Limits limits(int members) {
             return new FailureDetector.Limits(
                     floor.toNanos(),
                     ceiling.toNanos(),
                     suspectFloor.toNanos(),
-                    falseSuspicionsPerHour,
+                    members > 64 ? Math.min(falseSuspicionsPerHour, 5.0 / members) : falseSuspicionsPerHour,
                     falseDeathsPerHour);
         }
     }

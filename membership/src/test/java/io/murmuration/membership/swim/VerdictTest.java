@@ -50,6 +50,25 @@ class VerdictTest {
     }
 
     @Test
+    void aSilentMemberOfTenIsSuspectedWithinOneAndAHalfSeconds() {
+        Cores ten = Cores.formed("a", "b", "c", "d", "e", "f", "g", "h", "i", "j");
+        ten.run(60_000);
+
+        ten.crash("j");
+        ten.run(1_500);
+
+        assertThat(ten.get("a").state("j")).isEqualTo(MemberState.SUSPECT);
+    }
+
+    @Test
+    void aLargeClusterToleratesNoMoreFalseSuspicionsThanOneOfItsNodes() {
+        SwimSettings.Silence silence = SwimSettings.lan().silence();
+
+        assertThat(2_000 * silence.limits(2_000).falseSuspicionsPerHour())
+                .isEqualTo(silence.limits(10).falseSuspicionsPerHour());
+    }
+
+    @Test
     void twoObserversDeclareAMemberDeadAndAreNamed() {
         Puppet c = third();
         b.answers = false;
