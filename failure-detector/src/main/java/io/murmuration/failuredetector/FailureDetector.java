@@ -56,8 +56,8 @@ public final class FailureDetector {
             double falseSuspicionsPerHour,
             double falseDeathsPerHour) {}
 
-    private final Limits limits;
     private final long sinceNanos;
+    private Limits limits;
     private PauseProfile pauses = PauseProfile.assumed();
     private int pausesEncoded;
     private long suspectNanos;
@@ -82,6 +82,14 @@ public final class FailureDetector {
         if (encoded != pausesEncoded) {
             pausesEncoded = encoded;
             pauses = PauseProfile.decoded(encoded);
+            limit();
+        }
+    }
+
+    /** Replaces the limits. */
+    public void limitTo(Limits changed) {
+        if (!changed.equals(limits)) {
+            limits = changed;
             limit();
         }
     }

@@ -248,6 +248,7 @@ final class Prober {
                 probeTarget.nextProbeAt = node.nowNanos() + (replacesObserver ? 0 : node.randomUpTo(period()));
             }
             probeTarget.regular = true;
+            probeTarget.detector.limitTo(node.settings.silence().limits(table.size()));
         }
         bySubject.values().removeIf(probeTarget -> !probeTarget.regular && probeTarget.phase == Phase.IDLE);
         if (!subjects.equals(observed)) {
