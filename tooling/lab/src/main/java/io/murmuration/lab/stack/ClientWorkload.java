@@ -202,8 +202,9 @@ final class ClientWorkload {
     long openForLocks(long ttlMillis, boolean endsOnCrash, LockRequests.Reply reply) {
         long now = client.localNanos();
         long deadline = deadline(now);
-        ClientCore.Opening opening =
-                client.core().openSession(ttlMillis, new SessionOwner(client.process(), endsOnCrash), deadline, now);
+        SessionOwner owner =
+                StackPlan.hasFirewalls(cluster.plan().seed()) ? new SessionOwner(client.process(), endsOnCrash) : null;
+        ClientCore.Opening opening = client.core().openSession(ttlMillis, owner, deadline, now);
         if (endsOnCrash) {
             client.endsOnCrash(opening.session());
         }

@@ -132,7 +132,7 @@ record StackPlan(
                 (12 + random.nextInt(30)) * MILLI,
                 DRIFT,
                 length,
-                faults(random, new SplittableRandom(seed ^ 0xf1e), length),
+                faults(random, seed, length),
                 killedStep(new SplittableRandom(seed ^ 0x5e)));
     }
 
@@ -192,14 +192,20 @@ record StackPlan(
                 1_024);
     }
 
-    private static List<Fault<StackFault>> faults(SplittableRandom random, SplittableRandom later, long length) {
+    private static List<Fault<StackFault>> faults(SplittableRandom random, long seed, long length) {
         List<StackFault> usual = List.of(StackFault.PARTITION, StackFault.KILL, StackFault.PAUSE, StackFault.WALL_JUMP);
         List<StackFault> kinds = List.copyOf(EnumSet.complementOf(EnumSet.of(StackFault.FIREWALL)));
         List<Fault<StackFault>> faults = Fault.drawAll(random, kinds, usual, 10, length - length / 5);
-        for (int left = later.nextInt(3); left > 0; left--) {
+        SplittableRandom later = new SplittableRandom(seed ^ 0xf1e);
+        for (int left = hasFirewalls(seed) ? 3 : 0; left > 0; left--) {
             faults.add(Fault.draw(later, faults.size(), StackFault.FIREWALL, length - length / 5));
         }
         return faults;
+    }
+
+    /** Returns whether a seed has firewalls, and sessions with owners: each fourth has. */
+    static boolean hasFirewalls(long seed) {
+        return seed % 4 == 0;
     }
 
     @Override
