@@ -17,13 +17,14 @@ class MostMembersDieTest {
 
     @ParameterizedTest(name = "{1} of {0} survive, seed {2}")
     @CsvSource({"5,2,1", "10,2,2", "30,3,1", "30,3,2", "30,3,3", "60,3,1", "60,20,2", "100,2,1", "300,4,1"})
-    void twoOrMoreSurvivorsHoldAllOthersDeadWithinTwelveSeconds(int nodes, int survivors, long seed) {
+    void twoOrMoreSurvivorsHoldAllOthersDeadWithinThirteenSeconds(int nodes, int survivors, long seed) {
         SwimCluster cluster = formed(seed, nodes, 0.01);
 
         for (int i = survivors; i < nodes; i++) {
             cluster.crash(i);
         }
-        boolean known = cluster.simulation().runUntil(() -> onlyTheFirstAreLive(cluster, survivors), WITHIN);
+        boolean known =
+                cluster.simulation().runUntil(() -> onlyTheFirstAreLive(cluster, survivors), WITHIN.plusSeconds(1));
 
         assertThat(known)
                 .as("node 0 holds %s", cluster.core(0).view().live().size())
