@@ -177,7 +177,7 @@ public final class Topic {
      *
      * @throws IllegalArgumentException if it has more than {@link #MAX_BYTES} bytes
      * @throws IllegalStateException if this node has queued what it can send in 5 s, or has left;
-     *     nobody gets the message then
+     *     the message is not sent
      */
     public void publish(byte[] message) {
         if (!tryPublish(message)) {

@@ -138,7 +138,7 @@ public final class Topics implements Channel {
         return true;
     }
 
-    /** What a query asks, and how long it waits. */
+    /** The topic, body and timeout of a query. */
     public record Question(String topic, ByteBuffer body, long timeoutNanos) {}
 
     /** Sends the response to a query of {@code asker}. It is dropped if the queue is full. */

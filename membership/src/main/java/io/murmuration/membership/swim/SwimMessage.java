@@ -163,7 +163,7 @@ public sealed interface SwimMessage {
      * A message of a channel, such as topics. It is no input of {@link Swim}.
      *
      * @param channel number of the channel, up to 255
-     * @param body the message; whoever reads it takes a duplicate
+     * @param body the message; readers use a duplicate, since the buffer is shared
      */
     record Data(int channel, ByteBuffer body) implements SwimMessage {}
 }

@@ -107,6 +107,22 @@ class CrashTest {
     }
 
     @Test
+    void aDeathBySilenceEndsNoSessionEvenWithTheSetting() {
+        try (Cluster cluster = start(3, ENDS + "murmuration.consensus.locks.session-ttl = 30 s")) {
+            Node holder = cluster.follower();
+            Held held = cluster.await(lock(holder).acquireAsync());
+            CompletableFuture<Held> next = waiter(cluster, holder);
+
+            cluster.faults().isolate(holder);
+            cluster.time().advance(Duration.ofSeconds(10));
+
+            assertThat(statesOf(cluster, holder)).containsOnly(MemberState.DEAD);
+            assertThat(held.isValid()).isTrue();
+            assertThat(next).isNotDone();
+        }
+    }
+
+    @Test
     void theDelayOfALockStillApplies() {
         try (Cluster cluster = start(3, ENDS)) {
             Node holder = cluster.follower();

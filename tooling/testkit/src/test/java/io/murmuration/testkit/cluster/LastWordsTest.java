@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of messages, queries and writes when a node leaves or crashes. */
+/** Tests messages, queries and writes of nodes that leave or crash. */
 @MurmurationTest
 class LastWordsTest {
 
