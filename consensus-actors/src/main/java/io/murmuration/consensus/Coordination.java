@@ -55,6 +55,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -100,6 +101,7 @@ public final class Coordination implements Extension {
     private final ActorSystem<?> system;
     private final Workers workers;
     private final RunningCode code;
+    private final AtomicBoolean started = new AtomicBoolean();
     private @Nullable CompletionStage<Done> handedOver;
 
     /** Names of groups that this node has sent requests to, by their ids. */
@@ -306,17 +308,34 @@ public final class Coordination implements Extension {
     }
 
     /**
-     * Starts consensus on this node once it is a member: it bootstraps a new cluster with the nodes
-     * that it expects, or joins an existing one. Further calls return the outcome of the first.
+     * Starts consensus on this node: it bootstraps a new cluster with the nodes that it expects, or
+     * joins an existing one. It joins the membership as a request does, provided that seeds or a
+     * discovery are configured, or {@code expect = 1}; otherwise it waits for {@link
+     * Membership#join(List)}. Further calls return the outcome of the first.
      *
      * @return completed when this node belongs to a cluster; fails with {@link
      *     IllegalStateException}, which says what to do, if it cannot. Listeners receive what it
      *     waits for meanwhile ({@link CoordinationEvent.Waiting})
      */
     public CompletionStage<Joined> start() {
+        CompletableFuture<Joined> outcome = startConsensus();
+        if (started.get()) {
+            return outcome;
+        }
+        joinMembership().whenComplete((view, failure) -> {
+            // After a timeout membership goes on trying.
+            if (failure != null && !(GroupClient.causeOf(failure) instanceof TimeoutException)) {
+                outcome.completeExceptionally(notAMember(failure));
+            }
+        });
+        return outcome;
+    }
+
+    private CompletableFuture<Joined> startConsensus() {
         CompletableFuture<Joined> outcome = new CompletableFuture<>();
         node.tell(new CoordinationActor.Start(outcome));
-        return untilTerminated(outcome);
+        untilTerminated(outcome).thenRun(() -> started.set(true));
+        return outcome;
     }
 
     /** Returns this node's name; empty if it depends on a port that is not bound yet. */
@@ -328,21 +347,30 @@ public final class Coordination implements Extension {
         }
     }
 
-    /** Joins the cluster if the configuration says how to, and starts consensus. */
+    /** Joins the cluster if the configuration says how to, and then starts consensus. */
     private CompletionStage<?> joinAndStart() {
-        if (!settings.contacts().addresses().isEmpty()) {
-            return start();
-        }
-        com.typesafe.config.Config membership = system.settings().config().getConfig("murmuration.membership");
-        boolean known = !List.of().equals(membership.getValue("seeds").unwrapped())
-                || !membership.getString("discovery.method").equals("config")
+        return joinMembership()
+                .handle((view, failure) -> failure)
+                .thenCompose(failure ->
+                        failure == null ? startConsensus() : CompletableFuture.failedStage(notAMember(failure)));
+    }
+
+    /** Joins the membership if the settings say how to, and does nothing otherwise. */
+    private CompletionStage<?> joinMembership() {
+        Membership membership = Membership.get(system);
+        com.typesafe.config.Config written = system.settings().config().getConfig("murmuration.membership");
+        boolean known = membership.settings().discovery().looksForOthers()
+                || !List.of().equals(written.getValue("seeds").unwrapped())
+                || !written.getString("discovery.method").equals("config")
                 || settings.founders().expect() == 1;
-        CompletionStage<?> joined = known ? Membership.get(system).join() : CompletableFuture.completedStage(null);
-        return joined.handle((view, failure) -> failure == null ? null : GroupClient.causeOf(failure))
-                .thenCompose(failure -> failure == null
-                        ? start()
-                        : CompletableFuture.failedStage(new IllegalStateException(
-                                "this node is not a member of the cluster: " + failure.getMessage(), failure)));
+        return known && settings.contacts().addresses().isEmpty()
+                ? membership.join()
+                : CompletableFuture.completedStage(null);
+    }
+
+    private static IllegalStateException notAMember(Throwable failure) {
+        Throwable cause = GroupClient.causeOf(failure);
+        return new IllegalStateException("this node is not a member of the cluster: " + cause.getMessage(), cause);
     }
 
     /** Returns the replicated store. */

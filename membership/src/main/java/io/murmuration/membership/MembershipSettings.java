@@ -1,5 +1,6 @@
 package io.murmuration.membership;
 
+import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
@@ -163,6 +164,12 @@ public record MembershipSettings(
         /** Uses addresses only. */
         public Discovery(String method, List<Address> seeds, Duration interval) {
             this(method, seeds, List.of(), interval);
+        }
+
+        /** Returns whether there are seeds, or a method that finds some. */
+        @InternalApi
+        public boolean looksForOthers() {
+            return !method.equals(CONFIG) || !seeds.isEmpty() || !services.isEmpty();
         }
     }
 
