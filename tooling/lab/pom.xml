@@ -109,11 +109,16 @@
 
   <profiles>
     <profile>
-      <!-- For the list of the public API. The launcher builds without tests, and so without Spring. -->
+      <!-- For the list of the public API. The launcher builds without tests, and so without Spring and Bucket4j. -->
       <id>spring-api</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-boot</artifactId><scope>test</scope></dependency>
+        <dependency>
+          <groupId>io.murmuration</groupId><artifactId>murmuration-spring-cloud</artifactId><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

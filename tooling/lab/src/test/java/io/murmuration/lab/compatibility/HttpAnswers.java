@@ -17,6 +17,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +32,9 @@ final class HttpAnswers {
     /** Fields and parameters whose values are constants. */
     private static final Set<String> WORDS =
             Set.of("autopilot", "done", "kind", "mode", "op", "outcome", "reason", "role", "state", "target", "type");
+
+    /** The values of this metric's labels change with the release. */
+    private static final String BUILD = "murmuration_build_info";
 
     private static final Pattern WORD = Pattern.compile("[a-z_]+|[=!<>]+");
     private static final Pattern KNOWN = Pattern.compile("(?:there are|try) ([^:]+)$");
@@ -96,12 +101,21 @@ final class HttpAnswers {
                 "GET /metrics is " + answer.headers().firstValue("Content-Type").orElse("untyped"));
         for (String line : answer.body().split("\n", -1)) {
             Matcher sample = SAMPLE.matcher(line);
-            if (line.startsWith("# TYPE ")) {
-                noted.add("GET /metrics " + line.substring("# TYPE ".length()));
-            } else if (!line.startsWith("#") && sample.matches()) {
-                noted.add("GET /metrics " + sample.group(1));
+            if (!line.startsWith("#") && sample.matches()) {
+                String series = sample.group(1);
+                noted.add("GET /metrics " + (series.startsWith(BUILD) ? series.replaceAll("=\"[^\"]*\"", "") : series));
             }
         }
+        askForKindsOfMetrics();
+    }
+
+    /** Notes only the names and kinds, as the labels depend on what the node has done so far. */
+    void askForKindsOfMetrics() {
+        send(request("GET", "/metrics", ""), BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("# TYPE "))
+                .forEach(line -> noted.add("GET /metrics " + line.substring("# TYPE ".length())));
     }
 
     /**
@@ -110,13 +124,23 @@ final class HttpAnswers {
      * @param meanwhile runs after the first event
      */
     void follow(String target, String last, Runnable meanwhile) {
-        String route = "GET " + path(target);
-        HttpResponse<Stream<String>> answer = send(request("GET", target, ""), BodyHandlers.ofLines());
+        AtomicBoolean first = new AtomicBoolean(true);
+        follow("GET", target, last, (event, data) -> {
+            if (!event.equals(last) && first.getAndSet(false)) {
+                meanwhile.run();
+            }
+        });
+    }
+
+    /** Does the same with any method, and gives each event with its data to {@code reader}. */
+    void follow(String method, String target, String last, BiConsumer<String, JsonNode> reader) {
+        String route = method + " " + path(target);
+        HttpResponse<Stream<String>> answer = send(request(method, target, ""), BodyHandlers.ofLines());
         noted.add(route + " " + answer.statusCode());
         noted.add(route + " is " + answer.headers().firstValue("Content-Type").orElse("untyped"));
         noteAccepted(route, target);
         String event = "";
-        boolean first = true;
+        JsonNode data = MissingNode.getInstance();
         try (Stream<String> lines = answer.body()) {
             for (Iterator<String> each = lines.iterator(); each.hasNext(); ) {
                 String line = each.next();
@@ -128,12 +152,13 @@ final class HttpAnswers {
                 } else if (line.startsWith("id: ")) {
                     noted.add(route + " event " + event + " has an id");
                 } else if (line.startsWith("data: ")) {
-                    note(route + " event " + event, "", parse(line.substring("data: ".length())));
-                } else if (event.equals(last)) {
-                    return;
-                } else if (first) {
-                    first = false;
-                    meanwhile.run();
+                    data = parse(line.substring("data: ".length()));
+                    note(route + " event " + event, "", data);
+                } else {
+                    reader.accept(event, data);
+                    if (event.equals(last)) {
+                        return;
+                    }
                 }
             }
         }
@@ -166,7 +191,7 @@ final class HttpAnswers {
                             start, path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue()));
         } else if (json.isArray()) {
             json.forEach(each -> note(start, path + "[]", each));
-        } else if (!path.isEmpty()) {
+        } else if (!path.isEmpty() && !path.contains(BUILD)) {
             boolean word = WORDS.contains(path.substring(path.lastIndexOf('.') + 1))
                     && WORD.matcher(json.asText()).matches();
             String type = json.getNodeType().name().toLowerCase(Locale.ROOT);

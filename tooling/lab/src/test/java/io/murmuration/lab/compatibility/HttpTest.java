@@ -15,7 +15,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -25,13 +26,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LoneNode.Resolver.class)
 class HttpTest {
 
-    private final Set<String> today = new TreeSet<>();
+    private final Set<String> today = new ConcurrentSkipListSet<>();
 
     @Test
     void everyRouteAndFieldIsStillThere(LoneNode node) throws IOException {
         HttpAnswers http = new HttpAnswers(node.http(), today);
         http.askForRoutes();
         askTheNode(http);
+        askAndAnswer(http, "disk", "/queries/answer?name=disk");
+        askAndAnswer(http, "heat", "/queries/answer?name=heat&failed");
         String lease =
                 http.ask("POST", "/leases?ttl_ms=3600000&id=abc").path("id").asText();
         askForKeys(http, lease);
@@ -44,6 +47,8 @@ class HttpTest {
         askForJobs(http, node);
         askForRollouts(http);
         askForServices(http);
+        http.askForKindsOfMetrics();
+        askForNumbers(http);
         askForUsers(http);
         askForTheGroup(http);
         askInTrouble();
@@ -67,10 +72,53 @@ class HttpTest {
         http.ask("GET", "/health/ready?agreement");
         http.ask("GET", "/stats");
         http.ask("GET", "/rtt");
+        http.ask("GET", "/rtt?to=alpha&from=alpha");
+        http.ask("GET", "/rtt?to=nobody");
+        http.ask("DELETE", "/members?name=alpha");
+        http.ask("GET", "/backup");
+        http.ask("GET", "/console");
         http.follow("/events?name=deploy", "event", () -> http.ask("POST", "/events?name=deploy&tag=zone=b", "v2"));
         http.ask("POST", "/queries?name=load&tag=zone=b&timeout_ms=60000");
         http.ask("POST", "/queries/answer?name=load&id=1");
         http.askForMetrics();
+    }
+
+    /** Serves one query of a topic, and answers it at {@code answer}. */
+    private static void askAndAnswer(HttpAnswers http, String topic, String answer) {
+        String serve = "/queries/serve?name=" + topic;
+        CompletableFuture<Void> serving = new CompletableFuture<>();
+        CompletableFuture<Void> asked = serving.thenRunAsync(
+                () -> http.follow("POST", "/queries?timeout_ms=60000&name=" + topic, "answers", (event, data) -> {}));
+        http.follow("POST", serve, "query", (event, data) -> {
+            if (event.equals("serving")) {
+                http.follow("POST", serve, "failed", (second, refusal) -> {});
+                serving.complete(null);
+            } else {
+                http.ask("POST", answer + "&id=" + data.path("id").asText(), "full");
+            }
+        });
+        asked.orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    private static void askForNumbers(HttpAnswers http) {
+        http.ask("POST", "/counters?name=visits&add=2");
+        http.ask("PUT", "/counters?name=visits&value=5");
+        http.ask("PUT", "/counters?name=visits&value=6&expected=5");
+        http.ask("PUT", "/values?name=colour&if_absent", "red");
+        http.ask("PUT", "/values?name=colour&expected=red", "green");
+        http.ask("PUT", "/values?name=colour", "blue");
+        http.ask("POST", "/ids?name=orders&count=10");
+        http.ask("PUT", "/ids?name=orders&skip_to=100");
+        for (String number : List.of("/counters%s?name=visits", "/values%s?name=colour", "/ids%s?name=orders")) {
+            http.ask("GET", number.formatted(""));
+            http.follow(number.formatted("/watch"), "value", () -> {});
+            http.ask("DELETE", number.formatted(""));
+        }
+        http.ask("GET", "/values?name=colour");
+        http.ask("DELETE", "/values?name=colour&expected=blue");
+        String onePerDay = "/limits?name=mail&rate=1&period_ms=86400000&burst=1&permits=1";
+        http.ask("POST", onePerDay);
+        http.ask("POST", onePerDay);
     }
 
     private static void askForKeys(HttpAnswers http, String lease) {
@@ -90,6 +138,7 @@ class HttpTest {
         http.ask("GET", "/kv?key=a&mode=fresh");
         http.ask("GET", "/kv/children?path=a");
         http.ask("GET", "/kv/status");
+        http.ask("DELETE", "/kv/counters?prefix=a/");
         http.ask("POST", "/kv/txn", """
                 {"if":   [{"key": "t", "target": "version", "op": "=", "value": 0},
                           {"key": "t", "prefix": true, "target": "create", "op": "<", "value": 1},
@@ -216,6 +265,11 @@ class HttpTest {
         http.follow("/latches/wait?name=ready", "open", () -> {});
         http.ask("DELETE", "/latches?name=ready");
         http.ask("POST", "/barriers/leave?id=1&timeout_ms=60000");
+        http.follow("POST", "/barriers/enter?name=work&parties=1&timeout_ms=60000", "complete", (event, data) -> {
+            if (event.equals("inside")) {
+                http.ask("POST", "/barriers/leave?id=" + data.path("id").asText());
+            }
+        });
     }
 
     private static void askForJobs(HttpAnswers http, LoneNode node) {
@@ -257,6 +311,12 @@ class HttpTest {
         http.ask("GET", "/services");
         http.ask("GET", service);
         http.ask("PUT", service + "&health=warning&reason=slow&id=" + id);
+        String maintenance = "/services/maintenance?name=billing&id=" + id;
+        http.ask("PUT", maintenance + "&reason=repair");
+        http.ask("GET", service);
+        http.follow("/services/watch?name=billing", "instances", () -> {});
+        http.ask("DELETE", maintenance);
+        http.ask("DELETE", maintenance);
         http.follow("/services/watch?name=billing", "instances", () -> {});
         http.ask("DELETE", service + "&id=" + id);
         http.ask("DELETE", service + "&id=" + id);
@@ -270,6 +330,7 @@ class HttpTest {
         http.ask("POST", "/users?name=ann&role=nobody");
         http.ask("PUT", "/users/password?name=ann", "correct horse");
         http.ask("POST", "/login?name=ann", "correct horse");
+        http.ask("POST", "/users/password?name=ann", "{\"present\":\"correct horse\",\"next\":\"another horse\"}");
         http.ask("POST", "/login?name=ann", "battery staple");
         http.ask("GET", "/login");
         http.ask("DELETE", "/login");
@@ -292,6 +353,7 @@ class HttpTest {
         http.ask("POST", "/raft/add?node=alpha");
         http.ask("POST", "/raft/promote?node=alpha");
         http.ask("POST", "/raft/remove?node=alpha");
+        http.ask("POST", "/raft/decommission?node=nobody");
     }
 
     /** Records the responses that a healthy one-node cluster never sends. */

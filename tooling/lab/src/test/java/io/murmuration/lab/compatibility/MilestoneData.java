@@ -49,6 +49,8 @@ class MilestoneData {
                 "alpha",
                 "murmuration.membership.bind.port",
                 0,
+                "murmuration.etcd.bind.port",
+                0,
                 "murmuration.consensus.data-dir",
                 directory.toString(),
                 "murmuration.consensus.expect",

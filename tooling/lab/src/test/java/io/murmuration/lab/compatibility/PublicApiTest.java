@@ -27,7 +27,10 @@ class PublicApiTest {
             "io.murmuration.lease",
             "io.murmuration.fencing",
             "io.murmuration.micrometer",
+            "io.murmuration.bucket4j",
+            "io.murmuration.etcd",
             "io.murmuration.spring",
+            "io.murmuration.spring.cloud",
             "io.murmuration.testkit.cluster",
             "io.murmuration.testkit.history",
             "io.murmuration.testkit.junit");

@@ -15,10 +15,16 @@ import io.murmuration.management.ManagementSettings;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.services.ServicesSettings;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,6 +34,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * A configuration that was written for an earlier release works with this one. The list has these
@@ -38,7 +45,9 @@ import org.junit.jupiter.api.Test;
  *   <li>{@code KEY takes VALUE}: an application may set this value, and the node heeds it;
  *   <li>{@code include FILE}: an application may include this file;
  *   <li>{@code environment variable NAME} and {@code system property NAME}: {@code ./murmuration}
- *       reads or sets it.
+ *       reads or sets it;
+ *   <li>{@code Spring property NAME}, and {@code … is VALUE} for its default: only a Spring
+ *       application has it.
  * </ul>
  */
 class SettingsTest {
@@ -46,6 +55,8 @@ class SettingsTest {
     private static final String ADVICE = "Add the new name, deprecate the old one, keep both working.";
     private static final String TAKES = " takes ";
     private static final String INCLUDE = "include ";
+    private static final String SPRING = "Spring property ";
+    private static final String SPRING_METADATA = "META-INF/spring-configuration-metadata.json";
     private static final String VOTER = "murmuration.consensus.data-dir = data";
     private static final Pattern AMOUNT = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)( ?[A-Za-z]*)");
     private static final Pattern VARIABLE = Pattern.compile("(?:\"|\\$\\{)([A-Z]+(?:_[A-Z]+)+)(?:\"|:|})");
@@ -54,12 +65,17 @@ class SettingsTest {
     private static final Config REFERENCE =
             ConfigFactory.defaultReferenceUnresolved().withOnlyPath("murmuration");
 
+    private static final Method ETCD_SETTINGS = ReflectionSupport.findMethod(
+                    notPublic("io.murmuration.etcd.EtcdSettings"), "from", Config.class)
+            .orElseThrow();
+
     private final List<Record> usual = settings("");
 
     @Test
-    void theSettingsAreKept() throws IOException {
+    void theSettingsAreKept() throws IOException, ReflectiveOperationException {
         CompatibilityList list = CompatibilityList.read("settings.txt");
         Set<String> today = new TreeSet<>(offeredByTheCommandLine());
+        today.addAll(offeredToSpring());
         list.entries().stream().filter(this::works).forEach(today::add);
         defaults(REFERENCE).forEach((key, value) -> {
             today.add(key + " = " + value);
@@ -157,7 +173,33 @@ class SettingsTest {
                 MembershipSettings.from(config),
                 CoordinationSettings.from(config),
                 ManagementSettings.from(config),
-                ServicesSettings.from(config));
+                ServicesSettings.from(config),
+                (Record) ReflectionSupport.invokeMethod(ETCD_SETTINGS, null, config));
+    }
+
+    private static Class<?> notPublic(String name) {
+        return ReflectionSupport.tryToLoadClass(name).toOptional().orElseThrow();
+    }
+
+    /** Spring is not on the class path: these are the names that the starter tells editors, and Spring Cloud's. */
+    private static Set<String> offeredToSpring() throws IOException, ReflectiveOperationException {
+        Set<String> found = new TreeSet<>();
+        for (URL file : Collections.list(SettingsTest.class.getClassLoader().getResources(SPRING_METADATA))) {
+            for (Config property : ConfigFactory.parseURL(file).getConfigList("properties")) {
+                String name = property.getString("name");
+                if (name.startsWith("murmuration.spring.") || name.startsWith("management.")) {
+                    found.add(SPRING + name + " is " + property.getString("defaultValue"));
+                }
+            }
+        }
+        Class<?> discovery = notPublic("io.murmuration.spring.cloud.DiscoveryProperties");
+        Field prefix = discovery.getDeclaredField("PREFIX");
+        prefix.setAccessible(true);
+        for (RecordComponent property : discovery.getRecordComponents()) {
+            found.add(SPRING + prefix.get(null) + "."
+                    + property.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT));
+        }
+        return found;
     }
 
     /** Values of the same form: more, less, or the opposite. */
