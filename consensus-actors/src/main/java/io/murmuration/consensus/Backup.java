@@ -124,8 +124,8 @@ public final class Backup {
 
     /**
      * Turns an empty directory into that of a new cluster of one node. It continues from the backup
-     * under a new cluster id. Sessions have ended; revisions, tokens and versions continue far
-     * ahead of the old ones.
+     * under a new cluster id. Sessions have ended; revisions, tokens and ids continue at the wall
+     * clock's microseconds since 1970, or 2^40 higher if they are ahead of it.
      *
      * @throws IOException if the file is damaged; nothing has changed then
      * @throws LogRefusedException if the directory is not empty, or a process has it open

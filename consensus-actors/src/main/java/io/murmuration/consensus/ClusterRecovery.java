@@ -28,8 +28,9 @@ import java.util.List;
  * lost permanently.
  *
  * <p>The new cluster has a new id, so that nodes of the former one cannot join it by mistake. All
- * entries of the log are used, committed or not. Revisions, tokens and versions continue far ahead
- * of the last known ones; see {@code docs/recovery.md}.
+ * entries of the log are used, committed or not. Revisions, tokens and ids continue at the wall
+ * clock's microseconds since 1970, or 2^40 higher if they are ahead of it; see {@code
+ * docs/recovery.md}.
  */
 public final class ClusterRecovery {
 

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /**
- * Hands out ids from 1 on that no other caller in the cluster gets. Thread-safe. Futures are those
- * of {@link Kv}.
+ * Hands out ids that no other caller in the cluster gets. They begin at 1, or at the wall clock's
+ * microseconds in a cluster that is transient, restored or recovered. Thread-safe. Futures are
+ * those of {@link Kv}.
  *
  * <p>An instance takes a block of ids from the store, and hands them out without a request: keep
  * the instance. Its ids ascend. Those of different instances have no order, and what is left of a

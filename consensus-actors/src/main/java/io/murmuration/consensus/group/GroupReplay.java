@@ -17,6 +17,7 @@ import io.murmuration.consensus.raft.LogStore;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -150,14 +151,23 @@ public final class GroupReplay {
     }
 
     /**
-     * Returns the initial snapshot of a group with a single replica. It has no open sessions.
+     * Returns the initial snapshot of a group of these replicas, at the highest feature level that
+     * all of them support. It has no open sessions.
      *
      * @param machine the state of the state machine
+     * @throws IllegalArgumentException if a replica does not support the level of this state
      */
-    public Chunks beginning(ReplicaAddress only, Chunks machine) {
+    public Chunks beginning(List<ReplicaAddress> replicas, Chunks machine) {
+        int level = replicas.stream().mapToInt(ReplicaAddress::level).min().orElse(0);
+        if (level < state.level()) {
+            throw new IllegalArgumentException("the state is at feature level " + state.level()
+                    + ", but a node supports levels up to " + level + ": update that node");
+        }
         state.sessions().end(sessions());
-        GroupSnapshot.Header header =
-                new GroupSnapshot.Header(state.logNanos(), state.level(), new StateHashes(), List.of(only));
+        List<ReplicaAddress> ordered = replicas.stream()
+                .sorted(Comparator.comparingLong(ReplicaAddress::replica))
+                .toList();
+        GroupSnapshot.Header header = new GroupSnapshot.Header(state.logNanos(), level, new StateHashes(), ordered);
         return GroupSnapshot.of(header, state.sessions().freeze(), machine);
     }
 

@@ -120,7 +120,7 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
             log.append(new StorageAppend(state, List.of(), meta, List.of(), true));
             log.sync();
             return log;
-        } catch (LogException | IllegalArgumentException e) {
+        } catch (RuntimeException e) {
             try {
                 log.close();
             } catch (LogException closing) {

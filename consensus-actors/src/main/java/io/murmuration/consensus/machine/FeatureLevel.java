@@ -61,8 +61,14 @@ public final class FeatureLevel {
     /** What the API of etcd needs: its transactions, larger values, longer leases, its users. */
     public static final int ETCD = 10;
 
+    /**
+     * A store that was restored, recovered or founded as transient counts ids and items from the
+     * wall clock on. It begins at this level.
+     */
+    public static final int CLOCK_NUMBERS = 11;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = ETCD;
+    public static final int NEWEST = CLOCK_NUMBERS;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

@@ -15,6 +15,9 @@ public interface KeyStore {
     /** Returns the newest revision. Changes made now belong to the next one. */
     long revision();
 
+    /** Takes consecutive numbers for the items of one command, and returns the first. */
+    long numberItems(int count);
+
     /** Says whether this session or lease is open. */
     boolean isLive(long session);
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>An item is numbered by the revision at which it was put, times 256, plus its place in the
- * command. A consumer is numbered by the revision at which it subscribed. The token is the revision
- * of the delivery.
+ * command. A store that began at the wall clock counts its items instead. A consumer is numbered by
+ * the revision at which it subscribed. The token is the revision of the delivery.
  */
 public final class QueueKey {
 
@@ -28,7 +28,7 @@ public final class QueueKey {
     static final char CONSUMER = 's';
 
     /** Items of one command have numbers from revision times this. */
-    static final long ITEMS_OF_REVISION = 256;
+    public static final long ITEMS_OF_REVISION = 256;
 
     private static final byte MARK = '#';
 

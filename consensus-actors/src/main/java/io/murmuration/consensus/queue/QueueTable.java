@@ -133,7 +133,7 @@ public final class QueueTable {
                     queue.size() + 33 + QueuedItem.HEADER_BYTES + item.content().size();
         }
         store.reserve(put.items().size(), bytes);
-        long first = (store.revision() + 1) * QueueKey.ITEMS_OF_REVISION;
+        long first = store.numberItems(put.items().size());
         long number = first;
         List<QueuedItem> ready = new ArrayList<>();
         for (QueueItem item : put.items()) {

@@ -39,6 +39,7 @@ final class KeySpace implements History {
     private final TreeMap<Long, TreeSet<Bytes>> bound = new TreeMap<>();
     private final PageCounts pageCounts = new PageCounts();
     private Bounds bounds;
+    private Numbering numbering = Numbering.BY_REVISION;
     private long revision;
     private long oldest = 1;
     private boolean changing;
@@ -63,6 +64,7 @@ final class KeySpace implements History {
             long revision,
             long oldest,
             long hash,
+            Numbering numbering,
             Tree.View<Counter> counters,
             Tree.View<KeyValue> unrevised,
             Tree.View<Version> keys,
@@ -213,6 +215,23 @@ final class KeySpace implements History {
     SortedSet<Bytes> boundTo(long session) {
         TreeSet<Bytes> found = bound.get(session);
         return found == null ? new TreeSet<>() : found;
+    }
+
+    /** Returns the id after which a new generator begins. */
+    long beforeFirstId() {
+        return numbering.beforeFirstId(revision);
+    }
+
+    /** Takes consecutive numbers for the items of one command, and returns the first. */
+    long numberItems(int count) {
+        long first = numbering.lastItem(revision) + 1;
+        numbering = numbering.afterItems(count);
+        return first;
+    }
+
+    /** Restores the numbering from a snapshot. */
+    void restoreNumbering(Numbering restored) {
+        numbering = restored;
     }
 
     /** Returns the next number for sequential keys with this prefix. */
@@ -429,7 +448,15 @@ final class KeySpace implements History {
         frozenBytes = 0;
         Tree.View<Version> then = keys.freeze();
         return new Frozen(
-                bounds, revision, oldest, hash, counters.freeze(), unrevised.freeze(), then, log.freeze(then::get));
+                bounds,
+                revision,
+                oldest,
+                hash,
+                numbering,
+                counters.freeze(),
+                unrevised.freeze(),
+                then,
+                log.freeze(then::get));
     }
 
     /** Restores a key from a snapshot. */

@@ -18,6 +18,11 @@ record RecipeKeys(KeySpace keys, SessionView sessions) implements KeyStore {
     }
 
     @Override
+    public long numberItems(int count) {
+        return keys.numberItems(count);
+    }
+
+    @Override
     public boolean isLive(long session) {
         return sessions.isOpen(session);
     }

@@ -8,33 +8,54 @@ import io.murmuration.consensus.config.RolloutVersions;
 import io.murmuration.consensus.number.NumberCommand;
 
 /**
- * Offsets that are added to a store's numbers when its group restarts from a backup or from a
- * single replica. Writes that clients have seen may be lost then, and no revision, token or version
- * may be assigned twice. All kept numbers move by the same offset, so their order stays. Revisions
- * before the move count as compacted.
+ * Moves the numbers of a store that follows another one: see {@link Succession}. All kept revisions
+ * move by the same offset, so their order stays. Revisions before the move count as compacted.
  *
- * @param revisions also for the versions of keys, and for ids
- * @param numbers of sequential keys
- * @param documents for the versions of documents
+ * @param startMicros the wall clock at the move
+ * @param revision the newest one after the move
+ * @param revisions the offset of revisions, and of the versions of keys
+ * @param numbers the offset of sequential keys
+ * @param documents the offset of the versions of documents
  */
-record RecoveryOffsets(long revisions, long numbers, long documents) {
+record RecoveryOffsets(long startMicros, long revision, long revisions, long numbers, long documents) {
 
     /** No offset. */
-    static final RecoveryOffsets NONE = new RecoveryOffsets(0, 0, 0);
+    static final RecoveryOffsets NONE = new RecoveryOffsets(0, 0, 0, 0, 0);
 
     /**
-     * 2^40 revisions are ten months at 43,000 revisions a second. 8,000 such moves stay below 2^53,
-     * up to which JSON numbers are exact in all languages.
+     * Is added to a number that is ahead of the clock. 2^40 revisions are ten months at 43,000
+     * revisions a second. 6,000 such steps stay below 2^53, up to which JSON numbers are exact in
+     * all languages.
      */
-    static final RecoveryOffsets MOVE = new RecoveryOffsets(1L << 40, 10_000_000, 1_000_000);
+    static final long STEP = 1L << 40;
 
-    /** Returns the sum of all offsets that are part of a revision. */
-    static long sumIn(long revision) {
-        return revision - revision % MOVE.revisions;
+    /** Sequential keys have ten digits, which the clock does not fit. */
+    private static final long SEQUENTIAL_KEYS = 10_000_000;
+
+    /**
+     * Returns the offsets of a store at this revision. Every version of a key or document takes a
+     * revision, so an offset that suffices for revisions suffices for them.
+     */
+    static RecoveryOffsets of(long newest, Succession succession) {
+        long micros = succession.startMicros();
+        long offset = newest < micros ? micros - newest : STEP;
+        return succession.complete()
+                ? new RecoveryOffsets(micros, newest + offset, offset, 0, 0)
+                : new RecoveryOffsets(micros, newest + offset, offset, SEQUENTIAL_KEYS, offset);
     }
 
-    long revision(long revision) {
-        return revision + revisions;
+    long revision(long before) {
+        return before + revisions;
+    }
+
+    /** Moves the last id of a generator, or the last number of an item. */
+    private long id(long last) {
+        return Math.max(revision, last < startMicros ? 0 : last + Math.min(STEP, Long.MAX_VALUE - last));
+    }
+
+    /** Returns the numbering after the move of a store that is at revision {@code newest}. */
+    Numbering numbering(Numbering before, long newest) {
+        return revisions == 0 ? before : new Numbering(revision, id(before.lastItem(newest)));
     }
 
     /** Moves the entry of a key. A deletion has no create revision and no version to move. */
@@ -57,8 +78,7 @@ record RecoveryOffsets(long revisions, long numbers, long documents) {
         if (ConfigKeys.isOurs(entry.key())) {
             return ConfigKeys.valueAhead(entry.value(), documents, revisions);
         } else if (NamedKeys.IDS.has(entry.key())) {
-            long last = NumberCommand.numberOf(entry);
-            return NumberCommand.valueOf(last + Math.min(revisions, Long.MAX_VALUE - last));
+            return NumberCommand.valueOf(id(NumberCommand.numberOf(entry)));
         }
         return RolloutVersions.isOurs(entry.key()) ? RolloutVersions.ahead(entry.value(), documents) : entry.value();
     }

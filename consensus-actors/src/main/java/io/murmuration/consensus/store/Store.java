@@ -127,7 +127,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.RIGHTS -> new RightsCommand(in, this);
             case StoreCodec.JOB -> new JobCommand(in, this);
             case StoreCodec.COUNTERS -> new CountersCommand(in, keys);
-            case NumberChange.COMMAND -> new NumberCommand(in, recipeKeys(), RecoveryOffsets.sumIn(keys.revision()));
+            case NumberChange.COMMAND -> new NumberCommand(in, recipeKeys(), keys.beforeFirstId());
             case AccountChange.COMMAND -> new AccountCommand(in, accountKeys(), access::changed);
             case Login.COMMAND -> new LoginCommand(in, accountKeys());
             case Take.COMMAND -> new TakeCommand(in, buckets);
@@ -284,15 +284,23 @@ public final class Store implements StateMachine, History {
     }
 
     /**
+     * The state with which a new group begins.
+     *
+     * @param revision its newest one
+     */
+    public record Anew(Chunks content, long revision) {}
+
+    /**
      * Returns the state for a group that restarts from this one, while clients of the old group may
      * still run. Sessions and their keys are deleted. Numbers that clients may have seen are not
-     * assigned again. Call it once; the store cannot be used afterwards.
+     * assigned again. The group needs {@link FeatureLevel#CLOCK_NUMBERS}. Call it once; the store
+     * cannot be used afterwards.
      *
      * @param ended all sessions
      * @param ttlNanos of a session: a lock that it held is granted to nobody else for this time, as
      *     its client may not know yet that the session ended
      */
-    public Chunks beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos) {
+    public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, Succession succession) {
         locks.sessionsEnded(at, unbind(at, ended), ttlNanos);
         keys.finish();
         if (keys.revision() == 0) {
@@ -303,12 +311,8 @@ public final class Store implements StateMachine, History {
             keys.live(KeyRange.single(key)).forEach(keys::delete);
             keys.finish();
         }
-        return new StoreSnapshot(keys.freeze(), RecoveryOffsets.MOVE);
-    }
-
-    /** Returns the revision after {@link #beginAnew} that corresponds to the one given. */
-    public static long revisionAnew(long revision) {
-        return RecoveryOffsets.MOVE.revision(revision);
+        RecoveryOffsets offsets = RecoveryOffsets.of(keys.revision(), succession);
+        return new Anew(new StoreSnapshot(keys.freeze(), offsets), offsets.revision());
     }
 
     @Override

@@ -93,6 +93,7 @@ final class StoreRestorer implements IncrementalTask<KeySpace> {
         Input record = new Input(ByteBuffer.wrap(bytes));
         int tag = record.u1();
         switch (tag) {
+            case StoreSnapshot.NUMBERING -> restored.restoreNumbering(new Numbering(record.i8(), record.i8()));
             case StoreSnapshot.COUNTER -> restored.setNextNumber(counter(record));
             case StoreSnapshot.UNREVISED -> restored.restoreUnrevised(record.entry());
             case StoreSnapshot.UNCHANGED -> {

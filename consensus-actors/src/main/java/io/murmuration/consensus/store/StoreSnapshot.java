@@ -8,9 +8,10 @@ import io.murmuration.consensus.store.Node.Visitor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a frozen store in chunks, on demand: a header, the counters of sequential keys, users and
- * roles, the keys that have not changed since the oldest kept revision, then every kept change with
- * the version it replaced if that is older. {@link StoreRestorer} reads it.
+ * Writes a frozen store in chunks, on demand: a header, the {@link Numbering} if it is stored, the
+ * counters of sequential keys, users and roles, the keys that have not changed since the oldest
+ * kept revision, then every kept change with the version it replaced if that is older. {@link
+ * StoreRestorer} reads it.
  *
  * <p>Each record has its length in four bytes, its tag, and its fields. The last record has a
  * fingerprint of all records before it.
@@ -23,6 +24,7 @@ final class StoreSnapshot implements Chunks {
     static final int CHANGE = 4;
     static final int END = 5;
     static final int UNREVISED = 6;
+    static final int NUMBERING = 7;
 
     static final int FORM_VERSION = 1;
     static final int CHUNK_BYTES = 256 << 10;
@@ -66,6 +68,7 @@ final class StoreSnapshot implements Chunks {
         switch (part) {
             case HEADER -> {
                 writeHeader();
+                writeNumbering();
                 part = Part.COUNTERS;
             }
             case COUNTERS -> {
@@ -109,6 +112,14 @@ final class StoreSnapshot implements Chunks {
                 .i8(ahead.revision(frozen.oldest()))
                 .i8(frozen.hash());
         endRecord();
+    }
+
+    private void writeNumbering() {
+        Numbering numbering = ahead.numbering(frozen.numbering(), frozen.revision());
+        if (numbering.isStored()) {
+            scratch.u1(NUMBERING).i8(numbering.start()).i8(numbering.item());
+            endRecord();
+        }
     }
 
     private boolean writeCounter(Counter counter) {

@@ -24,6 +24,9 @@ final class Stores {
 
     static final Applied AT = new Applied(1, 0, 0, 0);
 
+    /** A wall clock, in microseconds. */
+    static final long NOON = 1_798_286_400_000_000L;
+
     private Stores() {}
 
     /** Returns a store with the open sessions 1 to 9. */
@@ -97,6 +100,13 @@ final class Stores {
             parts.add(part);
         }
         return parts;
+    }
+
+    /** Returns the store that continues from a copy of this one. */
+    static Store following(Store former, Succession succession) {
+        Store copy = restored(drain(former.freeze()), Bounds.INITIAL);
+        return restored(
+                drain(copy.beginAnew(AT, new long[0], session -> 0, succession).content()), Bounds.INITIAL);
     }
 
     static Store restored(List<byte[]> parts, Bounds otherBounds) {

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.machine.Chunks;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -69,6 +70,14 @@ public final class BackupReader {
         } catch (UncheckedIOException broken) {
             throw broken.getCause() instanceof EOFException cut ? new IOException(TRUNCATED, cut) : broken.getCause();
         }
+    }
+
+    /** Returns the store of a backup. */
+    static Backup.Group storeOf(Backup.Summary backup) throws IOException {
+        return backup.groups().stream()
+                .filter(group -> group.name().equals(Coordination.STORE))
+                .findFirst()
+                .orElseThrow(() -> new IOException("the backup is damaged: it has no store"));
     }
 
     private void checkPadding() throws IOException {

@@ -9,21 +9,26 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.store.Succession;
 import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.function.Function;
 
-/**
- * Creates the logs of a new cluster of one node, which continues from the state of a former
- * cluster.
- */
+/** Creates the logs of a new cluster on one node, which continue from a former cluster. */
 public final class NewCluster {
 
-    private final SecureRandom random = new SecureRandom();
-    private final long id = drawId();
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final long id;
     private final Function<String, Disk> disks;
+    private final LogSettings settings;
 
     /**
      * Creates the cluster's random id.
@@ -31,7 +36,13 @@ public final class NewCluster {
      * @param disks returns where the log of a group is created
      */
     public NewCluster(Function<String, Disk> disks) {
+        this(RANDOM.nextLong(1, Long.MAX_VALUE), disks, LogSettings.DEFAULT);
+    }
+
+    NewCluster(long id, Function<String, Disk> disks, LogSettings settings) {
+        this.id = id;
         this.disks = disks;
+        this.settings = settings;
     }
 
     public long id() {
@@ -39,20 +50,26 @@ public final class NewCluster {
     }
 
     public long drawId() {
-        return random.nextLong(1, Long.MAX_VALUE);
+        return RANDOM.nextLong(1, Long.MAX_VALUE);
     }
 
     /**
-     * Creates the log of the store. Sessions have ended, and revisions continue far ahead.
+     * Creates the log of the store, with a single voter that runs this release. Sessions have
+     * ended, and the numbers continue at this machine's wall clock.
      *
      * @return the revision with which it continues
      */
     public long takeStore(GroupReplay replay, Store store, ReplicaAddress self, long term) {
-        Chunks machine = store.beginAnew(replay.end(), replay.sessions(), replay::ttlNanos);
-        Chunks content = replay.beginning(self, machine);
-        take(Coordination.STORE, self.replica(), replay.end().index(), term, content)
-                .close();
-        return Store.revisionAnew(store.revision());
+        Succession now = new Succession(
+                ChronoUnit.MICROS.between(Instant.EPOCH, Clock.systemUTC().instant()), false);
+        FormerStore.Continued continued =
+                FormerStore.continued(replay, store, term, List.of(self.atLevel(FeatureLevel.NEWEST)), now);
+        takeStore(self.replica(), continued.snapshot());
+        return continued.revision();
+    }
+
+    void takeStore(long replica, InitialSnapshot snapshot) {
+        take(Coordination.STORE, replica, snapshot).close();
     }
 
     /**
@@ -60,16 +77,11 @@ public final class NewCluster {
      * open.
      */
     public SegmentedLog takeGroup(String group, ReplicaAddress self, SnapshotMeta snapshot, Chunks content) {
-        return take(group, self.replica(), snapshot.index(), snapshot.term(), GroupReplay.readdressed(self, content));
+        SnapshotMeta start = new SnapshotMeta(snapshot.index(), snapshot.term(), Configuration.of(self.replica()));
+        return take(group, self.replica(), new InitialSnapshot(start, GroupReplay.readdressed(self, content)));
     }
 
-    private SegmentedLog take(String group, long replica, long index, long term, Chunks content) {
-        SnapshotMeta start = new SnapshotMeta(index, term, Configuration.of(replica));
-        return SegmentedLog.found(
-                disks.apply(group),
-                new ReplicaIdentity(id, replica),
-                new InitialSnapshot(start, content),
-                LogSettings.DEFAULT,
-                random);
+    private SegmentedLog take(String group, long replica, InitialSnapshot snapshot) {
+        return SegmentedLog.found(disks.apply(group), new ReplicaIdentity(id, replica), snapshot, settings, RANDOM);
     }
 }

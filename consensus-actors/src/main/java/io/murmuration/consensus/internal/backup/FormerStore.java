@@ -1,0 +1,52 @@
+package io.murmuration.consensus.internal.backup;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.log.InitialSnapshot;
+import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.session.SessionTable;
+import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.store.Succession;
+import java.util.List;
+
+/** The store from which a new cluster continues. It is empty until a backup is read. */
+final class FormerStore {
+
+    /**
+     * The store of the new cluster. Sessions have ended.
+     *
+     * @param revision with which it continues
+     */
+    record Continued(InitialSnapshot snapshot, long revision) {}
+
+    private final SessionTable sessions = new SessionTable();
+    private final Store store = new Store(sessions);
+    private final GroupReplay replay = new GroupReplay(store, sessions);
+    private long term = 1;
+
+    /**
+     * Reads the store of a backup.
+     *
+     * @throws IllegalArgumentException if it is damaged or of a newer release
+     */
+    void read(Backup.Group group, Chunks content) {
+        replay.read(content, group.index(), group.term());
+        term = group.term();
+    }
+
+    /** Returns the store of a cluster with these voters. Call it once. */
+    Continued continued(List<ReplicaAddress> voters, Succession succession) {
+        return continued(replay, store, term, voters, succession);
+    }
+
+    static Continued continued(
+            GroupReplay replay, Store store, long term, List<ReplicaAddress> voters, Succession succession) {
+        Store.Anew anew = store.beginAnew(replay.end(), replay.sessions(), replay::ttlNanos, succession);
+        long[] ids = voters.stream().mapToLong(ReplicaAddress::replica).toArray();
+        SnapshotMeta start = new SnapshotMeta(Math.max(1, replay.end().index()), term, Configuration.of(ids));
+        return new Continued(new InitialSnapshot(start, replay.beginning(voters, anew.content())), anew.revision());
+    }
+}

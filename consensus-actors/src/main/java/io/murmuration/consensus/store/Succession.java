@@ -1,0 +1,22 @@
+package io.murmuration.consensus.store;
+
+/**
+ * How a store follows former ones, whose clients may hold numbers that it knows nothing of. Its
+ * revisions and ids continue at the wall clock. Those that are ahead of the clock continue 2^40
+ * higher.
+ *
+ * @param startMicros the wall clock, in microseconds since 1970; 0 to 2^53
+ * @param complete whether the state has every write that was ever acknowledged. Then sequential
+ *     keys and versions of documents go on without a gap
+ */
+public record Succession(long startMicros, boolean complete) {
+
+    private static final long MAX_MICROS = 1L << 53;
+
+    public Succession {
+        if (startMicros < 0 || startMicros > MAX_MICROS) {
+            throw new IllegalArgumentException("the wall clock shows " + startMicros
+                    + " microseconds since 1970, which is not between 1970 and 2255: set the clock");
+        }
+    }
+}
