@@ -28,11 +28,11 @@ import java.util.stream.Stream;
  * The newest backups of one cluster, in files {@code murmuration-CLUSTER-TIME.backup}. Other files
  * in the folder are ignored.
  */
-public final class BackupFolder {
+public final class BackupFolder implements BackupPlace {
 
     private static final String END = ".backup";
     private static final String TEMPORARY = ".tmp";
-    private static final DateTimeFormatter TIME =
+    static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final Path folder;
@@ -50,7 +50,7 @@ public final class BackupFolder {
         this.kept = kept;
     }
 
-    /** Returns the time of the newest backup. */
+    @Override
     public Optional<Instant> newest() throws IOException {
         List<Path> files = files(END);
         return files.isEmpty() ? Optional.empty() : Optional.of(taken(files.get(files.size() - 1), END));
@@ -62,6 +62,7 @@ public final class BackupFolder {
      *
      * @return its file
      */
+    @Override
     public Path save(Backup backup) throws IOException {
         PrivateFiles.createFolder(folder);
         for (Path left : files(TEMPORARY)) {
@@ -70,12 +71,7 @@ public final class BackupFolder {
         String name = begin + TIME.format(backup.head().taken());
         Path temporary = folder.resolve(name + TEMPORARY);
         try {
-            Summary written = write(backup, temporary);
-            try (InputStream in = new BufferedInputStream(Files.newInputStream(temporary), 1 << 16)) {
-                if (!Backup.verify(in).equals(written)) {
-                    throw new IOException(temporary + " reads back differently than it was written: check the disk");
-                }
-            }
+            writeChecked(backup, temporary);
             Path file = folder.resolve(name + END);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             new RealDisk(folder).syncDirectory();
@@ -87,6 +83,17 @@ public final class BackupFolder {
         } finally {
             Files.deleteIfExists(temporary);
         }
+    }
+
+    /** Writes a new file, and reads it back. */
+    static Summary writeChecked(Backup backup, Path file) throws IOException {
+        Summary written = write(backup, file);
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
+            if (!Backup.verify(in).equals(written)) {
+                throw new IOException(file + " reads back differently than it was written: check the disk");
+            }
+        }
+        return written;
     }
 
     private static Summary write(Backup backup, Path file) throws IOException {

@@ -1,0 +1,130 @@
+package io.murmuration.consensus.internal.backup;
+
+import io.murmuration.consensus.Backup;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The names of the files of {@link TransientBackups}.
+ *
+ * <pre>
+ *   murmuration-NAME.TIME.rREVISION.iINDEX.backup   a backup that a node wrote
+ *   murmuration-NAME.TIME.rREVISION.iINDEX.final    its mark, which is empty
+ *   murmuration-NAME.ANYTHING.backup                a backup that an operator put there
+ *   murmuration-NAME.RANDOM.tmp                     a backup that is being written
+ *   murmuration-NAME.RANDOM.probe                   a test of the folder
+ * </pre>
+ *
+ * <p>NAME has small letters, digits and hyphens as they are, and every other byte of the cluster
+ * name as an underscore and two hexadecimal digits. So it has no dot, and names stay apart where
+ * the file system ignores case. A long one is cut, and ends with two underscores and a hash.
+ */
+final class BackupNames {
+
+    /** A backup, with the revision and the index of its store. */
+    record Entry(String name, long revision, long index, Instant taken) {
+
+        static Entry of(String name, Backup.Summary summary) throws IOException {
+            Backup.Group store = BackupReader.storeOf(summary);
+            return new Entry(
+                    name, store.version(), store.index(), summary.head().taken());
+        }
+    }
+
+    private static final String BACKUP = ".backup";
+    private static final String MARK = ".final";
+    private static final String TEMPORARY = ".tmp";
+    private static final String PROBE = ".probe";
+    private static final int NAME_LETTERS = 100;
+    private static final int FILE_LETTERS = 240;
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9._-]{1," + FILE_LETTERS + "}");
+    private static final Pattern WRITTEN = Pattern.compile("([0-9TZ]{19})\\.r([0-9]{1,18})\\.i([0-9]{1,18})\\.backup");
+
+    private final String begin;
+
+    BackupNames(String cluster) {
+        byte[] bytes = cluster.getBytes(StandardCharsets.UTF_8);
+        StringBuilder name = new StringBuilder();
+        for (byte each : bytes) {
+            boolean plain = (each >= 'a' && each <= 'z') || (each >= '0' && each <= '9') || each == '-';
+            name.append(
+                    plain ? String.valueOf((char) each) : "_" + HexFormat.of().toHexDigits(each));
+        }
+        if (name.length() > NAME_LETTERS) {
+            name.setLength(NAME_LETTERS);
+            name.append("__")
+                    .append(HexFormat.of().formatHex(BackupWriter.sha256().digest(bytes), 0, 16));
+        }
+        begin = "murmuration-" + name + ".";
+    }
+
+    String of(Backup.Summary summary) throws IOException {
+        Backup.Group store = BackupReader.storeOf(summary);
+        return begin + BackupFolder.TIME.format(summary.head().taken()) + ".r" + store.version() + ".i" + store.index()
+                + BACKUP;
+    }
+
+    String temporary() {
+        return begin + UUID.randomUUID() + TEMPORARY;
+    }
+
+    String probe() {
+        return begin + UUID.randomUUID() + PROBE;
+    }
+
+    static String mark(String backup) {
+        return backup.substring(0, backup.length() - BACKUP.length()) + MARK;
+    }
+
+    boolean isOurs(String name) {
+        return name.startsWith(begin);
+    }
+
+    /** Returns whether this names a backup of the cluster, and nothing outside the folder. */
+    boolean isBackup(String name) {
+        return isOurs(name) && name.endsWith(BACKUP) && PLAIN.matcher(name).matches();
+    }
+
+    boolean isImported(String name) {
+        return isOurs(name) && name.endsWith(BACKUP) && parse(name).isEmpty();
+    }
+
+    boolean isTemporary(String name) {
+        return isOurs(name) && name.endsWith(TEMPORARY);
+    }
+
+    /** Returns whether only a node that is at work needs this one of the files in the folder. */
+    boolean isLeftover(String name, Set<String> there) {
+        if (isOurs(name) && name.endsWith(MARK)) {
+            return !there.contains(name.substring(0, name.length() - MARK.length()) + BACKUP);
+        }
+        return isTemporary(name) || (isOurs(name) && name.endsWith(PROBE));
+    }
+
+    /** Reads the name of a backup that a node wrote; empty for any other. */
+    Optional<Entry> parse(String name) {
+        Matcher parts = WRITTEN.matcher(isOurs(name) ? name.substring(begin.length()) : "");
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        try {
+            Instant taken = BackupFolder.TIME.parse(parts.group(1), Instant::from);
+            return Optional.of(new Entry(name, Long.parseLong(parts.group(2)), Long.parseLong(parts.group(3)), taken));
+        } catch (DateTimeParseException other) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a name that may be any text, for a message. */
+    static String printable(String name) {
+        return name.substring(0, Math.min(name.length(), FILE_LETTERS)).replaceAll("[^ -~]", "?");
+    }
+}

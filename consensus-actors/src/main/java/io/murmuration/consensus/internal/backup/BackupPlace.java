@@ -1,0 +1,17 @@
+package io.murmuration.consensus.internal.backup;
+
+import io.murmuration.consensus.Backup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Where scheduled backups go. All calls block. */
+public interface BackupPlace {
+
+    /** Returns the time of the newest backup. */
+    Optional<Instant> newest() throws IOException;
+
+    /** Writes a backup, deletes those that are no longer kept, and returns its file. */
+    Path save(Backup backup) throws IOException;
+}

@@ -1,0 +1,112 @@
+package io.murmuration.consensus.internal.backup;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.log.InitialSnapshot;
+import io.murmuration.consensus.log.LogException;
+import io.murmuration.consensus.log.LogSettings;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.store.Succession;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first state of a transient cluster. Founders that have equal components, and the same bytes
+ * of the backup, get the same store at the same index and term.
+ *
+ * @param founders the voters, in any order; each supports {@link FeatureLevel#CLOCK_NUMBERS}
+ * @param startMicros the wall clock of the proposer, in microseconds since 1970
+ * @param backup from which the cluster continues; null for an empty store
+ * @param isFinal whether the proposer found the backup final
+ */
+public record TransientFounding(
+        long clusterId,
+        List<ReplicaAddress> founders,
+        long startMicros,
+        @Nullable Source backup,
+        boolean isFinal) {
+
+    /** The bytes of a backup, which are read more than once. */
+    @FunctionalInterface
+    public interface Source {
+        InputStream open() throws IOException;
+    }
+
+    /** @throws IllegalArgumentException if the time is out of range, or a founder is too old */
+    public TransientFounding {
+        founders = List.copyOf(founders);
+        new Succession(startMicros, isFinal);
+        if (founders.isEmpty() || founders.stream().anyMatch(each -> each.level() < FeatureLevel.CLOCK_NUMBERS)) {
+            throw new IllegalArgumentException("a transient cluster needs founders of feature level "
+                    + FeatureLevel.CLOCK_NUMBERS + " or above: " + founders);
+        }
+    }
+
+    /**
+     * Returns the initial snapshot of the store. It uses no disk, no clock and no random number.
+     *
+     * @throws IOException if the backup is damaged, unreadable or of a newer release
+     */
+    public InitialSnapshot snapshot() throws IOException {
+        FormerStore former = new FormerStore();
+        if (backup != null) {
+            // The checksum is at the end, and only checked bytes are decoded.
+            read(backup, (group, content) -> {});
+            read(backup, (group, content) -> {
+                if (group.name().equals(Coordination.STORE)) {
+                    former.read(group, content);
+                }
+            });
+        }
+        return former.continued(founders, new Succession(startMicros, isFinal)).snapshot();
+    }
+
+    /**
+     * Creates the logs of one founder, and then stores its identity. Blocks for as long as it takes
+     * to read the backup.
+     *
+     * <p>The directory has stored the acceptance of this founding: otherwise logs without an
+     * identity are set aside when it is opened. After a crash or an exception, the same call
+     * completes the work. Nothing is written before the whole backup has been checked.
+     *
+     * @param replica the id of this founder
+     * @param withGroups whether this founder restores the groups of applications, as their only
+     *     voter; true on one founder
+     * @throws IOException if the backup is damaged, unreadable or of a newer release
+     * @throws LogException if the directory could not be written
+     */
+    public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups)
+            throws IOException {
+        ReplicaAddress self = founders.stream()
+                .filter(each -> each.replica() == replica)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "replica " + Long.toHexString(replica) + " is none of the founders " + founders));
+        NewCluster cluster = new NewCluster(clusterId, directory::logDisk, settings);
+        cluster.takeStore(replica, snapshot());
+        if (backup != null && withGroups) {
+            read(backup, (group, content) -> {
+                if (!group.name().equals(Coordination.STORE)) {
+                    SnapshotMeta meta = new SnapshotMeta(group.index(), group.term(), Configuration.EMPTY);
+                    cluster.takeGroup(group.name(), self, meta, content).close();
+                }
+            });
+        }
+        directory.found(clusterId, replica);
+    }
+
+    private static void read(Source backup, BackupReader.Taker taker) throws IOException {
+        try (InputStream in = backup.open()) {
+            Backup.Summary read = new BackupReader(in).read(taker);
+            BackupReader.storeOf(read);
+        } catch (IllegalArgumentException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
+        }
+    }
+}
