@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupReplay;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a new cluster of one node from the directory of a single node, after the majority was
@@ -65,10 +67,10 @@ public final class ClusterRecovery {
     private final GroupLogs logs;
     private final NewCluster cluster;
 
-    private ClusterRecovery(NodeDirectory directory) {
+    private ClusterRecovery(NodeDirectory directory, NewCluster cluster) {
         this.directory = directory;
+        this.cluster = cluster;
         logs = new GroupLogs(directory, LogSettings.DEFAULT);
-        cluster = new NewCluster(directory::successorDisk);
     }
 
     /**
@@ -85,9 +87,31 @@ public final class ClusterRecovery {
 
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
+        return recover(directory, new NewCluster(directory::successorDisk), GroupReplay::address);
+    }
+
+    /**
+     * Does the same for a node that runs at this endpoint, as the cluster with this id. The log need
+     * not name the node. The directory is not closed meanwhile.
+     */
+    @InternalApi
+    public static Recovered recover(NodeDirectory directory, long clusterId, String node, String endpoint) {
+        return directory.whileOpen(() -> recover(
+                directory,
+                new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT),
+                (replay, replica) -> new ReplicaAddress(replica, node, endpoint)));
+    }
+
+    /** Finds the address of a replica; null if it has none. */
+    private interface Addresses {
+        @Nullable
+        ReplicaAddress of(GroupReplay replay, long replica);
+    }
+
+    private static Recovered recover(NodeDirectory directory, NewCluster cluster, Addresses addresses) {
         if (directory.standing() instanceof Standing.Initialised former) {
             try {
-                return new ClusterRecovery(directory).recover(former);
+                return new ClusterRecovery(directory, cluster).recover(former, addresses);
             } catch (LogException e) {
                 directory.giveUpSuccessor();
                 throw e;
@@ -103,7 +127,7 @@ public final class ClusterRecovery {
                         + "): there is nothing to recover");
     }
 
-    private Recovered recover(Standing.Initialised former) {
+    private Recovered recover(Standing.Initialised former, Addresses addresses) {
         SessionTable sessions = new SessionTable();
         Store store = new Store(sessions);
         GroupReplay replay = new GroupReplay(store, sessions);
@@ -119,7 +143,7 @@ public final class ClusterRecovery {
             lastTerm = log.term(lastIndex);
             committed = log.hardState().commit();
         }
-        ReplicaAddress self = replay.address(former.replicaId());
+        ReplicaAddress self = addresses.of(replay, former.replicaId());
         if (self == null) {
             throw new LogRefusedException(
                     LogRefusedException.Reason.NO_LOG,

@@ -38,6 +38,7 @@ import io.murmuration.consensus.internal.node.Decommission;
 import io.murmuration.consensus.internal.node.ListenerQueue;
 import io.murmuration.consensus.internal.node.LocalEnvironment;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand;
+import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.internal.worker.Workers;
 import io.murmuration.consensus.job.JobCycle;
@@ -562,6 +563,12 @@ public final class Coordination implements Extension {
         Runnable inTime = Timing.of(system)
                 .after(COUNTING, () -> stats.completeExceptionally(new TimeoutException("not within " + COUNTING)));
         return untilTerminated(stats).whenComplete((done, failure) -> inTime.run());
+    }
+
+    /** Returns what can be done about a lost majority, with the rights of this node. */
+    @InternalApi
+    public RecoveryAccess recovery() {
+        return new RecoveryAccess(work -> node.tell(new CoordinationActor.WithRecovery(work)));
     }
 
     /** Returns the users and roles, which count in a cluster with keys. */

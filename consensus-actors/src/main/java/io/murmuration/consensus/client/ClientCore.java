@@ -298,6 +298,22 @@ public final class ClientCore {
         requestRetrier.waiting(why);
     }
 
+    /** Says which voters are gone, and what repairs that; empty = a majority answers. */
+    public void lostMajority(String text) {
+        requestRetrier.lostMajority(text);
+    }
+
+    /**
+     * The group continues in another cluster, which has no sessions. Those of this client are lost
+     * at once, and calls and watches are sent again as after a lost connection.
+     */
+    public void clusterChanged(long nowNanos) {
+        before(nowNanos);
+        sessions.allEnded(nowNanos);
+        requestRetrier.clusterChanged(nowNanos);
+        requestRetrier.searchLeader(nowNanos);
+    }
+
     /**
      * Handles timeouts; to be called about every 10 ms. May be left out for {@link #idleNanos},
      * unless another method is called.

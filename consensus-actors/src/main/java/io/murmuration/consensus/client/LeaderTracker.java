@@ -69,6 +69,11 @@ final class LeaderTracker {
         return endpoint;
     }
 
+    /** Returns all endpoints, also those that only replicas have named. */
+    List<Endpoint> endpoints() {
+        return List.copyOf(all.values());
+    }
+
     /** Returns the endpoint, null if it is unknown. */
     @Nullable
     Endpoint find(String name) {

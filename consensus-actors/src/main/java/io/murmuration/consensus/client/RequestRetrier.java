@@ -58,6 +58,9 @@ final class RequestRetrier {
     /** What this node waits for before it takes part in a cluster; empty = nothing. */
     private String waiting = "";
 
+    /** Which voters are gone, and what repairs that; empty = a majority answers. */
+    private String lostMajority = "";
+
     /** Whether the last replica that was asked knew no leader. */
     private boolean leaderless;
 
@@ -458,7 +461,23 @@ final class RequestRetrier {
             reason = Reason.NO_QUORUM;
             why = "no quorum: a majority of the voters must run and reach each other; " + late;
         }
+        if (!lostMajority.isEmpty() && call.route != Call.Route.FIXED) {
+            why = (reason == Reason.NO_QUORUM ? "no quorum: " : "") + lostMajority + "; " + late;
+        }
         return new CoordinationException(call.mayBeDone() ? Outcome.UNKNOWN : Outcome.NOT_DONE, reason, why, 0);
+    }
+
+    void lostMajority(String text) {
+        lostMajority = text;
+    }
+
+    /** Forgets what the endpoints have answered, and sends their calls again. */
+    void clusterChanged(long nowNanos) {
+        for (Endpoint endpoint : leaderTracker.endpoints()) {
+            endpoint.foreign = "";
+            endpoint.failures = 0;
+            lost(endpoint.name, false, "the cluster was recovered", nowNanos);
+        }
     }
 
     void waiting(String why) {

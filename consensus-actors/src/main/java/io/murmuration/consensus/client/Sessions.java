@@ -232,6 +232,15 @@ final class Sessions {
         }
     }
 
+    /** Ends all sessions that were opened. */
+    void allEnded(long nowNanos) {
+        for (ClientSession session : List.copyOf(all)) {
+            if (session.wantsRenewal()) {
+                ended(session, nowNanos);
+            }
+        }
+    }
+
     private void changeState(ClientSession session, @Nullable SessionState state, long nowNanos) {
         if (state == null) {
             return;

@@ -178,4 +178,23 @@ public sealed interface Request {
      * io.murmuration.consensus.machine.FeatureLevel#DECOMMISSION} on.
      */
     record Decommission(long id) implements Request {}
+
+    /**
+     * A step of a recovery, for the node that gets it, not for its replica. Only nodes may send it.
+     * The body of the answer is the id of the new cluster. Older releases do not answer.
+     *
+     * @param cluster the id of the new cluster; for {@code CHOOSE} any that continues the former
+     */
+    record Recover(long id, Step step, long cluster) implements Request {
+
+        /** The ordinals are on the wire. */
+        public enum Step {
+            /** The node's log is to continue: it holds its replica, and names the new cluster. */
+            CHOOSE,
+            /** The node holds its replica, and follows the new cluster when it sees it. */
+            HOLD,
+            /** The chosen node makes the new cluster. */
+            FOUND
+        }
+    }
 }

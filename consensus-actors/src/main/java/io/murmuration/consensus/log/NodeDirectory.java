@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     private long crashedHolder;
     private boolean held;
+    private boolean closed;
 
     private NodeDirectory(NodeStorage place) {
         this.place = place;
@@ -378,7 +380,9 @@ public final class NodeDirectory implements AutoCloseable {
                 place.moveOut(folder, successor + NEXT.substring(0, NEXT.length() - 1));
             }
             standing = new Standing.Initialised(clusterId, replicaId);
-            return successor;
+            String kept = successor;
+            successor = "";
+            return kept;
         } catch (IOException e) {
             throw new LogException(
                     place() + ": replacing the files failed: " + e.getMessage() + ". The former files are here or in "
@@ -530,9 +534,22 @@ public final class NodeDirectory implements AutoCloseable {
         return new LogRefusedException(reason, place + ": " + why, cause);
     }
 
+    /**
+     * Runs work for the owner on another thread. {@link #close} waits for it.
+     *
+     * @throws LogException if the directory is closed
+     */
+    public synchronized <T> T whileOpen(Supplier<T> work) {
+        if (closed) {
+            throw new LogException(place() + " is closed", null);
+        }
+        return work.get();
+    }
+
     /** Closes the directory and releases its lock. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed = true;
         try {
             place.top().close();
         } catch (IOException e) {

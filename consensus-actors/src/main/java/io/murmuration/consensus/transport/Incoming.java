@@ -78,9 +78,13 @@ final class Incoming implements Connection.Owner {
         end("refused");
     }
 
-    void identify(LinkFrame.Identify frame) {
+    /** @param moved whether this node was in another cluster, whose packets must not arrive */
+    void identify(LinkFrame.Identify frame, boolean moved) {
         if (greeted) {
             connection.send(frame);
+            if (moved && !ofObserver) {
+                end("this node belongs to another cluster now");
+            }
         }
     }
 

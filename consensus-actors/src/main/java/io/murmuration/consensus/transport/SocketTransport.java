@@ -121,6 +121,7 @@ public final class SocketTransport implements Transport {
 
     @Override
     public void identify(long clusterId) {
+        long former = shared.handshake.clusterId();
         shared.handshake.identify(clusterId);
         LinkFrame.Identify frame = new LinkFrame.Identify(clusterId);
         for (Outgoing[] lanes : peers.all()) {
@@ -130,8 +131,8 @@ public final class SocketTransport implements Transport {
                 }
             }
         }
-        for (Incoming connection : incoming) {
-            connection.identify(frame);
+        for (Incoming connection : List.copyOf(incoming)) {
+            connection.identify(frame, former != 0 && former != clusterId);
         }
     }
 

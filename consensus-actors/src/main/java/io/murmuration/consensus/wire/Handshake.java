@@ -1,5 +1,8 @@
 package io.murmuration.consensus.wire;
 
+import io.murmuration.consensus.recovery.Lineage;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +16,9 @@ public final class Handshake {
 
     /** Part of every refusal because of the cluster; the node that connects looks for it. */
     private static final String WRONG_CLUSTER = "wrong cluster";
+
+    private static final Pattern RECOVERED =
+            Pattern.compile(WRONG_CLUSTER + " id: [0-9a-f]+ was recovered as ([0-9a-f]{1,16})\\b");
 
     private final String cluster;
     private final String node;
@@ -43,6 +49,15 @@ public final class Handshake {
     /** Returns whether a refusal is about the cluster, not about the release. */
     public static boolean isOfWrongCluster(String why) {
         return why.contains(WRONG_CLUSTER);
+    }
+
+    /** Returns the recovered clusters that the refusals in a text name. */
+    public static List<Long> clustersIn(String why) {
+        return RECOVERED
+                .matcher(why)
+                .results()
+                .map(found -> Long.parseUnsignedLong(found.group(1), 16))
+                .toList();
     }
 
     /** Sets the id of the node's cluster. */
@@ -97,6 +112,11 @@ public final class Handshake {
     public @Nullable String foreign(long otherId) {
         if (otherId == clusterId || otherId == 0 || clusterId == 0) {
             return null;
+        }
+        boolean isLater = Lineage.continues(clusterId, otherId);
+        if (isLater || Lineage.continues(otherId, clusterId)) {
+            return WRONG_CLUSTER + " id: " + Long.toHexString(isLater ? otherId : clusterId) + " was recovered as "
+                    + Long.toHexString(isLater ? clusterId : otherId) + ", and one of the two nodes has not followed";
         }
         return WRONG_CLUSTER + " id: cluster '" + cluster + "' was bootstrapped twice: one node belongs to cluster id "
                 + Long.toHexString(otherId) + ", the other to " + Long.toHexString(clusterId)

@@ -18,6 +18,7 @@ import io.murmuration.consensus.exchange.Request.OpenSession;
 import io.murmuration.consensus.exchange.Request.OpenWatch;
 import io.murmuration.consensus.exchange.Request.PromoteReplica;
 import io.murmuration.consensus.exchange.Request.Query;
+import io.murmuration.consensus.exchange.Request.Recover;
 import io.murmuration.consensus.exchange.Request.RemoveReplica;
 import io.murmuration.consensus.exchange.Request.Reseat;
 import io.murmuration.consensus.exchange.Request.TransferLeader;
@@ -26,6 +27,8 @@ import java.util.List;
 
 /** Encodes the requests of clients. The frequent kinds are checked first. */
 final class RequestCodec {
+
+    private static final List<Recover.Step> STEPS = List.of(Recover.Step.values());
 
     private RequestCodec() {}
 
@@ -95,6 +98,11 @@ final class RequestCodec {
             case WireNumbers.RESEAT -> new Reseat(id, in.i8(), in.i8(), in.i8());
             case WireNumbers.DESCRIBE_AUTOPILOT -> new DescribeAutopilot(id);
             case WireNumbers.DECOMMISSION -> new Decommission(id);
+            case WireNumbers.RECOVER -> {
+                int step = in.u1();
+                in.check(step < STEPS.size(), "unknown step of a recovery, probably of a newer release");
+                yield new Recover(id, STEPS.get(step), in.i8());
+            }
             case WireNumbers.AS_USER -> {
                 Caller caller = new Caller(in.text(), in.text(), in.text());
                 int inner = in.u1();
@@ -142,6 +150,9 @@ final class RequestCodec {
         if (request instanceof AsUser) {
             return WireNumbers.AS_USER;
         }
+        if (request instanceof Recover) {
+            return WireNumbers.RECOVER;
+        }
         if (request instanceof Decommission) {
             return WireNumbers.DECOMMISSION;
         }
@@ -179,6 +190,9 @@ final class RequestCodec {
             out.i8(reseat.promote());
             out.i8(reseat.demote());
             out.i8(reseat.remove());
+        } else if (request instanceof Recover recover) {
+            out.u1(STEPS.indexOf(recover.step()));
+            out.i8(recover.cluster());
         } else if (request instanceof AsUser as) {
             out.text(as.caller().name());
             out.text(as.caller().token());

@@ -44,6 +44,7 @@ final class WireNumbers {
     static final int DESCRIBE_AUTOPILOT = 48;
     static final int AS_USER = 49;
     static final int DECOMMISSION = 50;
+    static final int RECOVER = 51;
 
     static final int DONE = 64;
     static final int FAILED = 65;
@@ -66,7 +67,7 @@ final class WireNumbers {
     }
 
     static boolean isRequest(int kind) {
-        return kind >= COMMAND && kind <= DECOMMISSION;
+        return kind >= COMMAND && kind <= RECOVER;
     }
 
     static boolean isAnswer(int kind) {

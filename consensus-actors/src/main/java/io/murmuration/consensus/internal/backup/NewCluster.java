@@ -39,7 +39,8 @@ public final class NewCluster {
         this(RANDOM.nextLong(1, Long.MAX_VALUE), disks, LogSettings.DEFAULT);
     }
 
-    NewCluster(long id, Function<String, Disk> disks, LogSettings settings) {
+    /** Does the same for a cluster with this id. */
+    public NewCluster(long id, Function<String, Disk> disks, LogSettings settings) {
         this.id = id;
         this.disks = disks;
         this.settings = settings;

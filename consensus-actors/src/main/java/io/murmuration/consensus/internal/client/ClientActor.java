@@ -70,6 +70,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                     Take,
                     Tick,
                     Observe,
+                    LostMajority,
                     Waiting {}
 
     /** Starts a request with a deadline at a core, and returns its id. */
@@ -120,7 +121,10 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     /** Says what this node waits for before it takes part in a cluster; empty = nothing. */
     public record Waiting(String why) implements Command {}
 
-    /** Sets the cluster of this node. */
+    /** Says which voters of a group are gone, and what repairs that; empty = a majority answers. */
+    public record LostMajority(long group, String text) implements Command {}
+
+    /** Sets the cluster of this node. If it had another one, the sessions there are lost. */
     public record Identify(long clusterId) implements Command {}
 
     /** Sets the process that owns the sessions of this node. */
@@ -204,6 +208,8 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private List<String> endpoints = List.of();
     private String waiting = "";
+    private LostMajority lostMajority = new LostMajority(0, "");
+    private long clusterId;
     private long process;
     private boolean stopping;
     private long nextTickNanos;
@@ -239,6 +245,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 .onMessage(RunsAs.class, this::onRunsAs)
                 .onMessage(ObservePorts.class, this::onObservePorts)
                 .onMessage(Waiting.class, this::onWaiting)
+                .onMessage(LostMajority.class, this::onLostMajority)
                 .onMessage(Release.class, this::onRelease)
                 .onMessage(Drop.class, this::onDrop)
                 .onMessage(Tick.class, tick -> onTick())
@@ -382,8 +389,21 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         return this;
     }
 
+    private Behavior<Command> onLostMajority(LostMajority changed) {
+        lostMajority = changed;
+        all().forEach(Group::explain);
+        return this;
+    }
+
     private Behavior<Command> onIdentify(Identify identify) {
-        transport.identify(identify.clusterId());
+        long former = clusterId;
+        clusterId = identify.clusterId();
+        transport.identify(clusterId);
+        if (former != 0 && former != clusterId) {
+            tickSoon();
+            long now = runtime.nowNanos();
+            all().forEach(group -> group.core.clusterChanged(now));
+        }
         return this;
     }
 
@@ -550,6 +570,11 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                     settings, this, runtime.seeds().getAsLong() ^ id, runtime.nowNanos(), number << NUMBER_SHIFT);
             core.endpoints(endpoints, runtime.nowNanos());
             core.waiting(waiting);
+            explain();
+        }
+
+        private void explain() {
+            core.lostMajority(lostMajority.group() == id ? lostMajority.text() : "");
         }
 
         private record Delivered(long watch, long revision) {}

@@ -30,6 +30,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.recovery.NodeRecovery;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -58,6 +59,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,7 +71,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Runs on the thread that serves the sockets of replicas.
  */
-public final class CoordinationActor extends AbstractBehavior<CoordinationActor.Command> implements BootstrapEffects {
+public final class CoordinationActor extends AbstractBehavior<CoordinationActor.Command>
+        implements BootstrapEffects, NodeRecovery.Node {
 
     public sealed interface Command
             permits Start,
@@ -83,6 +86,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                     FoundingArrived,
                     Described,
                     ReplicaHostCommand,
+                    WithRecovery,
                     Wake {}
 
     /** Joins or bootstraps a cluster, and completes {@code outcome} when that is done. */
@@ -100,6 +104,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     public record Listen(ListenerQueue listener) implements Command {}
 
     public record Unlisten(ListenerQueue listener) implements Command {}
+
+    /** Runs work of {@link NodeRecovery} in this actor. */
+    public record WithRecovery(Consumer<NodeRecovery> work) implements Command {}
 
     /** An update from membership. */
     record Viewed(MembershipUpdate update) implements Command {}
@@ -142,6 +149,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final Surroundings runtime;
     private final Membership membership;
     private final ObservedMembers observed;
+    private final NodeRecovery recovery;
     private final Set<ListenerQueue> listeners = new LinkedHashSet<>();
     private final List<CompletableFuture<Joined>> waitingForStart = new ArrayList<>();
     private final List<Replicated<?, ?>> pendingGroups = new ArrayList<>();
@@ -191,6 +199,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         runtime = Surroundings.of(context.getSystem());
         membership = Membership.get(context.getSystem());
         observed = new ObservedMembers(membership, client);
+        recovery = new NodeRecovery(context.getSystem(), client::tell, this);
     }
 
     @Override
@@ -210,6 +219,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 .onMessage(FoundingArrived.class, this::onFoundingArrived)
                 .onMessage(Described.class, this::onDescribed)
                 .onMessage(ReplicaHostCommand.class, this::onReplicaHostCommand)
+                .onMessage(WithRecovery.class, with -> {
+                    with.work().accept(recovery);
+                    return this;
+                })
                 .onMessageEquals(Wake.TICK, this::onTick)
                 .onSignal(PostStop.class, signal -> onPostStop())
                 .build();
@@ -260,7 +273,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             own.usedBy(membership.settings().name());
             transport = environment.listening(
                     getContext().getExecutionContext(),
-                    new PacketDispatcher(getContext().getSelf(), () -> replicaHost));
+                    new PacketDispatcher(getContext().getSelf(), () -> replicaHost, recovery));
         } catch (LogException | IllegalStateException | IllegalArgumentException | UncheckedIOException e) {
             fail("this node cannot take part in consensus: " + e.getMessage());
         }
@@ -457,12 +470,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private void refresh() {
         stale = false;
         MembershipView seen = view;
-        if (seen == null || !failure.isEmpty()) {
+        if (seen == null || !failure.isEmpty() || recovery.isBusy()) {
             return;
         }
         seen.member(seen.self()).ifPresent(member -> runAs(member.id()));
         observed.update(seen);
-        List<DiscoveredNode> discoveredNodes = ConsensusPeers.of(seen);
+        List<DiscoveredNode> discoveredNodes = recovery.seen(seen, ConsensusPeers.of(seen));
         if (settings.role() == CoordinationSettings.Role.VOTER) {
             startBootstrap(seen);
         } else {
@@ -643,6 +656,50 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         });
     }
 
+    @Override
+    public void stopReplicas(Runnable then) {
+        joined = null;
+        clusterBootstrap = null;
+        Runnable closed = () -> {
+            replicaHost = null;
+            attempt(then);
+        };
+        if (replicaHost == null) {
+            closed.run();
+        } else {
+            pendingGroups.addAll(replicaHost.abandon(closed));
+        }
+    }
+
+    @Override
+    public void startOver(long clusterId) {
+        stopped = null;
+        changed();
+        if (replicaAddresses != null) {
+            complete(new Joined(clusterId, 0));
+        }
+    }
+
+    @Override
+    public void execute(Runnable work) {
+        getContext().getSelf().tell(new WithRecovery(own -> work.run()));
+    }
+
+    @Override
+    public @Nullable NodeDirectory openDirectory() {
+        return directory;
+    }
+
+    @Override
+    public @Nullable Transport openTransport() {
+        return transport;
+    }
+
+    @Override
+    public List<String> contacts() {
+        return replicaAddresses == null ? List.of() : replicaAddresses.endpoints();
+    }
+
     private void complete(Joined outcome) {
         joined = outcome;
         changed();
@@ -668,6 +725,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             stopped = stop;
         }
         eventLog.add(event);
+        recovery.published(event);
         listeners.forEach(listener -> listener.tell(event));
     }
 
@@ -727,6 +785,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onStop(Stop stop) {
         timers.cancelAll();
+        recovery.close();
         ShutdownSequence.endSessions(getContext(), client, stop.replyTo());
         return this;
     }

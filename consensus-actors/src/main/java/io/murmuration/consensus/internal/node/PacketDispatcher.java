@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
 import akka.actor.typed.ActorRef;
+import io.murmuration.consensus.internal.recovery.NodeRecovery;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Packet;
 import java.util.List;
@@ -12,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicaHost null while the node hosts no replicas
  */
-record PacketDispatcher(ActorRef<CoordinationActor.Command> node, Supplier<@Nullable ReplicaHost> replicaHost)
+record PacketDispatcher(
+        ActorRef<CoordinationActor.Command> node, Supplier<@Nullable ReplicaHost> replicaHost, NodeRecovery recovery)
         implements Transport.Receiver {
 
     @Override
-    public void received(long connection, List<Packet> packets) {
+    public void received(long connection, List<Packet> all) {
+        List<Packet> packets = recovery.screen(connection, all);
         for (int i = 0; i < packets.size(); i++) {
             if (packets.get(i) instanceof Packet.Founding packet) {
                 node.tell(new CoordinationActor.FoundingArrived(packet.message()));

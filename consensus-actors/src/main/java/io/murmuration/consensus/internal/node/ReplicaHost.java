@@ -87,6 +87,8 @@ final class ReplicaHost {
     private final String node;
     private final Consumer<CoordinationEvent> publish;
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
+    /** The groups of applications that are to run here, started or not. */
+    private final Map<String, Replicated<?, ?>> wantedGroups = new TreeMap<>();
     /** Groups that could not be started yet, each with the reasons that were logged. */
     private final Set<String> loggedReasons = new TreeSet<>();
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
@@ -184,7 +186,7 @@ final class ReplicaHost {
                 self(replica),
                 store,
                 event -> self.tell(new AutopilotPublished(event)));
-        autopilot = context.spawn(AutopilotActor.create(parts), "autopilot-" + Long.toHexString(replica));
+        autopilot = context.spawnAnonymous(AutopilotActor.create(parts));
         startBackups(store);
     }
 
@@ -202,13 +204,13 @@ final class ReplicaHost {
                 timing::nowNanos,
                 store,
                 event -> self.tell(new ReplicaHostCommand.SavedBackup(event)));
-        backups = context.spawn(
-                BackupActor.create(parts), "backups-" + Long.toHexString(replicaId), DispatcherSelector.blocking());
+        backups = context.spawnAnonymous(BackupActor.create(parts), DispatcherSelector.blocking());
     }
 
     /** Starts a replica of an application's group. */
     <C, R> void host(Replicated<C, R> replicated) {
         String name = replicated.name();
+        wantedGroups.put(name, replicated);
         if (replicas.containsKey(GroupId.of(name))) {
             return;
         }
@@ -421,7 +423,7 @@ final class ReplicaHost {
 
     private <C, R> void tryLaunch(Replicated<C, R> replicated, GroupBootstrap founding) {
         String name = replicated.name();
-        if (replicas.containsKey(GroupId.of(name))) {
+        if (replicas.containsKey(GroupId.of(name)) || whenStopped != null) {
             return;
         }
         try {
@@ -526,21 +528,19 @@ final class ReplicaHost {
 
     /**
      * Stops all replicas immediately, then calls {@code then}. Returns the groups of applications
-     * among them.
+     * that were to run here.
      */
     List<Replicated<?, ?>> abandon(Runnable then) {
-        List<Replicated<?, ?>> groups = new ArrayList<>();
         whenStopped = then;
         if (autopilot != null) {
             context.stop(autopilot);
         }
-        for (HostedReplica each : replicas.values()) {
-            if (each.replicated != null) {
-                groups.add(each.replicated);
-            }
-            context.stop(each.actor);
+        if (backups != null) {
+            context.stop(backups);
         }
-        return groups;
+        replicas.values().forEach(each -> context.stop(each.actor));
+        endIfEmpty();
+        return List.copyOf(wantedGroups.values());
     }
 
     private ActorRef<CoordinationActor.Command> node() {

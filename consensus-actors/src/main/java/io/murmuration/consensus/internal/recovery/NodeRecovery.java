@@ -1,0 +1,429 @@
+package io.murmuration.consensus.internal.recovery;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import io.murmuration.consensus.ClusterRecovery;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.recovery.GoneVoters;
+import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.recovery.Participation;
+import io.murmuration.consensus.transport.Transport;
+import io.murmuration.consensus.wire.GroupId;
+import io.murmuration.consensus.wire.Packet;
+import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.member.MembershipView;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What one node does about a lost majority: it says which voters are gone, runs a recovery for an
+ * admin, and takes part in the recoveries of others. Only the node's actor uses it.
+ */
+public final class NodeRecovery {
+
+    /** The node. {@link #execute} runs work in its actor, and may be called on any thread. */
+    public interface Node extends Executor {
+
+        /** Returns the open directory; null if the node has none. */
+        @Nullable
+        NodeDirectory openDirectory();
+
+        /** Returns the transport that listens; null if the node has none. */
+        @Nullable
+        Transport openTransport();
+
+        /** Returns where a client that is no member finds replicas; empty for a member. */
+        List<String> contacts();
+
+        /** Leaves the cluster without a word, and calls {@code then} when all logs are closed. */
+        void stopReplicas(Runnable then);
+
+        /** Continues as after a start, in that cluster, from what the directory says now. */
+        void startOver(long clusterId);
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
+    private static final long STORE = GroupId.of(Coordination.STORE);
+
+    private final ActorSystem<?> system;
+    private final Consumer<ClientActor.Command> client;
+    private final Node node;
+    private final Replicas replicas;
+
+    private Participation participation = new Participation();
+    private @Nullable MajorityWatch watch;
+    private @Nullable RecoveryRun run;
+    private @Nullable MembershipView view;
+    private List<DiscoveredNode> nodes = List.of();
+
+    /** The cluster of this node; 0 = none at the moment. */
+    private long cluster;
+    /** The only cluster that this node may join, apart from its successors; 0 = any. */
+    private long joinsOnly;
+    /** The cluster that this node makes of its log at the moment; 0 = none. */
+    private long founding;
+    /** Why the last cluster that it was to make does not exist; empty if it does. */
+    private String notFounded = "";
+
+    private boolean busy;
+    private boolean closed;
+    private String lostMajority = "";
+
+    public NodeRecovery(ActorSystem<?> system, Consumer<ClientActor.Command> client, Node node) {
+        this.system = system;
+        this.client = client;
+        this.node = node;
+        replicas = new Replicas(new GroupClient(STORE, client, Duration.ofSeconds(1), Timing.of(system)), node);
+    }
+
+    /** Returns whether the node must leave its directory alone, until {@link Node#startOver}. */
+    public boolean isBusy() {
+        return busy;
+    }
+
+    /** Takes note of an event of the node. */
+    public void published(CoordinationEvent event) {
+        if (event instanceof CoordinationEvent.Joined joined && joined.clusterId() != cluster && !closed && !busy) {
+            enter(joined.clusterId());
+        } else if (watch != null
+                && (event instanceof CoordinationEvent.QuorumLost
+                        || event instanceof CoordinationEvent.QuorumRegained
+                        || event instanceof CoordinationEvent.MembersChanged)) {
+            watch.changed();
+        }
+    }
+
+    private void enter(long joined) {
+        leave();
+        cluster = joined;
+        joinsOnly = 0;
+        boolean member = node.contacts().isEmpty();
+        MajorityWatch started = new MajorityWatch(
+                joined, replicas, member, () -> member ? peers().replicasOf(joined) : node.contacts(), this::surveyed);
+        watch = started;
+        if (view != null) {
+            started.voters().seen(view);
+        }
+        started.changed();
+    }
+
+    private void leave() {
+        if (watch != null) {
+            watch.close();
+        }
+        watch = null;
+        cluster = 0;
+        participation = new Participation();
+        tell("");
+    }
+
+    /** The node stops. */
+    public void close() {
+        closed = true;
+        if (watch != null) {
+            watch.close();
+        }
+        if (run != null) {
+            run.outcome()
+                    .completeExceptionally(new CoordinationException(
+                            Outcome.UNKNOWN, Reason.UNAVAILABLE, "this node is shutting down: ask another one", 0));
+        }
+    }
+
+    /**
+     * Takes note of the members. Returns those that count for this node: a node that looks for its
+     * cluster does not see one that was recovered as another.
+     */
+    public List<DiscoveredNode> seen(MembershipView now, List<DiscoveredNode> discovered) {
+        boolean isolationChanged = view != null && view.isolated() != now.isolated();
+        Peers before = peers();
+        view = now;
+        nodes = discovered;
+        Peers after = peers();
+        if (watch != null) {
+            watch.voters().seen(now);
+            if (isolationChanged
+                    || !before.replicasOf(cluster).equals(after.replicasOf(cluster))
+                    || before.successorOf(cluster) != after.successorOf(cluster)) {
+                watch.changed();
+            }
+            node.execute(this::evaluate);
+            return discovered;
+        }
+        List<Long> clusters = after.clusters();
+        return discovered.stream()
+                .filter(each -> mayJoin(Peers.clusterOf(each), clusters))
+                .toList();
+    }
+
+    private boolean mayJoin(long other, List<Long> clusters) {
+        return !Lineage.isContinued(other, clusters)
+                && (joinsOnly == 0 || other == joinsOnly || Lineage.continues(other, joinsOnly));
+    }
+
+    private Peers peers() {
+        return new Peers(view == null ? "" : view.self(), cluster, nodes);
+    }
+
+    private void surveyed() {
+        if (watch != null && !watch.isLeaderless()) {
+            participation.leaderFound(replicas.nowNanos());
+        }
+        evaluate();
+    }
+
+    /** Follows a cluster that continues this node's, or says what is wrong. */
+    private void evaluate() {
+        MajorityWatch own = watch;
+        if (own == null || closed) {
+            return;
+        }
+        long successor = view == null ? Lineage.newestAfter(cluster, own.foreign()) : peers().successorOf(cluster);
+        if (successor == 0) {
+            tell(own.voters().text());
+        } else if (participation.follows(successor, hasLog(own), own.isLeaderless(), replicas.nowNanos())) {
+            follow(successor);
+        } else if (own.isLeaderless()) {
+            tell("cluster " + hex(cluster) + " was recovered as " + hex(successor) + " without this node, which keeps"
+                    + " its log. Run " + GoneVoters.COMMAND + " at this node: it sets its files aside and follows");
+        } else {
+            tell("");
+        }
+    }
+
+    private boolean hasLog(MajorityWatch own) {
+        NodeDirectory directory = node.openDirectory();
+        return directory != null
+                && directory.standing() instanceof Standing.Initialised mine
+                && directory.groups().contains(Coordination.STORE)
+                && own.last().answers().stream()
+                        .noneMatch(answer -> answer.status().replica() == mine.replicaId()
+                                && answer.status().lastIndex() == 0);
+    }
+
+    private void tell(String text) {
+        if (!text.equals(lostMajority)) {
+            lostMajority = text;
+            client.accept(new ClientActor.LostMajority(STORE, text));
+            if (!text.isEmpty()) {
+                LOG.warn("no majority: reason={}", text);
+            }
+        }
+    }
+
+    /** See {@link RecoveryAccess#lostMajority}. */
+    String lostMajority() {
+        return lostMajority;
+    }
+
+    private void follow(long successor) {
+        String why = "Cluster " + hex(cluster) + " was recovered as " + hex(successor);
+        leave();
+        busy = true;
+        node.stopReplicas(() -> {
+            NodeDirectory directory = node.openDirectory();
+            if (directory != null) {
+                directory.setAside(why);
+            }
+            LOG.warn("following a recovered cluster: reason={}", directory == null ? why : directory.setAsideBecause());
+            startOver(successor);
+        });
+    }
+
+    private void startOver(long next) {
+        busy = false;
+        founding = 0;
+        joinsOnly = next;
+        if (!closed) {
+            Transport transport = node.openTransport();
+            if (transport != null) {
+                transport.identify(next);
+            }
+            client.accept(new ClientActor.Identify(next));
+            node.startOver(next);
+        }
+    }
+
+    /** See {@link RecoveryAccess#recover}. */
+    CompletionStage<Recovered> recover() {
+        if (run != null && !run.outcome().isDone()) {
+            return run.outcome().copy();
+        }
+        MajorityWatch own = watch;
+        if (own == null || view == null || closed) {
+            String why = joinsOnly != 0 || busy
+                    ? "this node takes part in a recovery at the moment"
+                    : "this node is no member of a cluster with a store: ask one that is";
+            return CompletableFuture.failedFuture(CoordinationException.refused(Reason.CHANGE_REFUSED, why));
+        }
+        RecoveryRun started = new RecoveryRun(cluster, replicas, this::peers);
+        run = started;
+        started.start(own.voters().endpoints());
+        return started.outcome().copy();
+    }
+
+    /**
+     * Takes the packets that concern a recovery, and drops those that a held replica must not hear.
+     * Returns the others. Called on the actor's thread, but not by the actor.
+     */
+    public List<Packet> screen(long connection, List<Packet> packets) {
+        List<Packet> others = null;
+        for (int i = 0; i < packets.size(); i++) {
+            Packet packet = packets.get(i);
+            if (takes(connection, packet)) {
+                others = others == null ? new ArrayList<>(packets.subList(0, i)) : others;
+            } else if (others != null) {
+                others.add(packet);
+            }
+        }
+        return others == null ? packets : others;
+    }
+
+    private boolean takes(long connection, Packet packet) {
+        if (packet instanceof Packet.ToReplica to) {
+            return participation.isNamed() && to.group() == STORE && participation.isHeld(replicas.nowNanos());
+        }
+        if (!(packet instanceof Packet.Ask ask)) {
+            return false;
+        }
+        Request request = ask.request();
+        if (request instanceof Request.Recover recover) {
+            node.execute(() -> answer(connection, asked(recover)));
+        } else if (request instanceof Request.AsUser as && as.request() instanceof Request.Recover) {
+            answer(connection, refusal(request, Reason.PERMISSION_DENIED, "only nodes may send this request"));
+        } else if (founding != 0 && request instanceof Request.DescribeGroup) {
+            answer(connection, underWay(request));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void answer(long connection, Response response) {
+        Objects.requireNonNull(node.openTransport()).answer(connection, new Packet.Answer(STORE, response));
+    }
+
+    private Response asked(Request.Recover request) {
+        long now = replicas.nowNanos();
+        long next = request.cluster();
+        if (next != 0 && (next == founding || next == joinsOnly || next == cluster)) {
+            return done(request, next);
+        }
+        if (founding != 0) {
+            return underWay(request);
+        }
+        if (closed || !Lineage.continues(next, cluster)) {
+            return refusal(request, Reason.UNAVAILABLE, name() + " does not belong to the cluster that is recovered");
+        }
+        return switch (request.step()) {
+            case CHOOSE -> {
+                long drawn = Lineage.successorOf(
+                        cluster, Surroundings.of(system).seeds().getAsLong());
+                long named = participation.choose(drawn, now);
+                notFounded = "";
+                yield named == 0 ? underWay(request) : done(request, named);
+            }
+            case HOLD -> {
+                node.execute(this::evaluate);
+                yield participation.hold(next, now) ? done(request, next) : underWay(request);
+            }
+            case FOUND -> {
+                if (!participation.mayFound(next, now)) {
+                    String why = notFounded.isEmpty() ? " was restarted, or held up: repeat the command" : notFounded;
+                    yield refusal(request, Reason.CHANGE_REFUSED, name() + why);
+                }
+                found(next);
+                yield done(request, next);
+            }
+        };
+    }
+
+    /** Makes the new cluster of this node's log, on another thread: it reads the whole store. */
+    private void found(long next) {
+        long former = cluster;
+        String name = name();
+        NodeDirectory directory = Objects.requireNonNull(node.openDirectory());
+        String endpoint = Objects.requireNonNull(node.openTransport()).endpoint();
+        LOG.warn("recovering from the log of this node: cluster={} next={}", hex(former), hex(next));
+        leave();
+        busy = true;
+        founding = next;
+        Executor aside = system.dispatchers().lookup(DispatcherSelector.blocking());
+        node.stopReplicas(() -> aside.execute(() -> {
+            try {
+                log(ClusterRecovery.recover(directory, next, name, endpoint));
+                node.execute(() -> startOver(next));
+            } catch (RuntimeException e) {
+                LOG.error("recovery failed: reason={}", e.getMessage());
+                node.execute(() -> {
+                    notFounded = " could not recover its log: " + e.getMessage()
+                            + ". Repair that, or stop this node and repeat the command";
+                    startOver(former);
+                });
+            }
+        }));
+    }
+
+    private static void log(ClusterRecovery.Recovered done) {
+        LOG.warn(
+                "recovered: cluster={} former={} term={} index={} written={} revision={} files={}",
+                hex(done.clusterId()),
+                hex(done.formerClusterId()),
+                done.term(),
+                done.lastIndex(),
+                done.newest(),
+                done.revision(),
+                done.keptIn());
+    }
+
+    private String name() {
+        return peers().self();
+    }
+
+    private Response underWay(Request request) {
+        return refusal(
+                request,
+                Reason.CHANGE_REFUSED,
+                name() + " takes part in a recovery that is under way, or has just failed: see `murmuration raft"
+                        + " status` in ten seconds");
+    }
+
+    private static Response refusal(Request request, Reason reason, String why) {
+        return new Response.Failed(request.id(), Outcome.NOT_DONE, reason, why, 0);
+    }
+
+    private static Response done(Request request, long cluster) {
+        return new Response.Done(
+                request.id(),
+                0,
+                0,
+                ByteBuffer.allocate(Long.BYTES).putLong(cluster).array());
+    }
+
+    private static String hex(long id) {
+        return Long.toHexString(id);
+    }
+}

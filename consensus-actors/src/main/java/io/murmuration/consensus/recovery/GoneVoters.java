@@ -1,0 +1,158 @@
+package io.murmuration.consensus.recovery;
+
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.MembershipView;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The voters of one cluster as a node last heard of them, and what became of those that do not
+ * answer. It remembers that longer than membership does.
+ */
+public final class GoneVoters {
+
+    /** The command that makes a new cluster of the running nodes. */
+    public static final String COMMAND = "`murmuration raft recover --force`";
+
+    private static final String LEFT = "left";
+    private static final String DIED = "died";
+    private static final String EMPTIED = "runs again without its data";
+    private static final String SILENT = "does not answer";
+
+    private final Map<Long, String> fates = new TreeMap<>();
+    /** Where live members publish the voters, by replica id. */
+    private final Map<Long, String> published = new TreeMap<>();
+
+    private final long cluster;
+    private List<ReplicaAddress> voters = List.of();
+    private long knownAtIndex;
+    private @Nullable MembershipView view;
+    /** The voters without which no majority answers; empty while one does. */
+    private List<ReplicaAddress> gone = List.of();
+
+    public GoneVoters(long cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns where the voters are, or were last. */
+    public List<String> endpoints() {
+        return voters.stream()
+                .map(this::endpointOf)
+                .filter(endpoint -> !endpoint.isEmpty())
+                .toList();
+    }
+
+    private String endpointOf(ReplicaAddress voter) {
+        return published.getOrDefault(voter.replica(), voter.endpoint());
+    }
+
+    /** Notes what membership says about the voters. */
+    public void seen(MembershipView now) {
+        view = now;
+        published.clear();
+        for (ReplicaAddress voter : voters) {
+            Member member = now.members().stream()
+                    .filter(each -> publishes(each, voter))
+                    .max(Comparator.comparing(Member::isLive))
+                    .or(() -> now.member(voter.node()))
+                    .orElse(null);
+            if (member != null) {
+                note(voter, member);
+            }
+        }
+    }
+
+    private boolean publishes(Member member, ReplicaAddress voter) {
+        return NodeAdvertisement.of(member)
+                .filter(node -> node.clusterId() == cluster && node.replicaId() == voter.replica())
+                .isPresent();
+    }
+
+    private void note(ReplicaAddress voter, Member member) {
+        Optional<NodeAdvertisement> node = NodeAdvertisement.of(member);
+        if (!member.isLive()) {
+            ended(voter, member.state() == MemberState.LEFT);
+        } else if (publishes(member, voter)) {
+            fates.remove(voter.replica());
+            published.put(voter.replica(), node.orElseThrow().endpoint());
+        } else if (node.filter(other -> other.clusterId() != cluster || other.replicaId() != 0)
+                .isPresent()) {
+            fates.put(voter.replica(), EMPTIED);
+        }
+    }
+
+    /** A dead member that an operator removes counts as left in membership, but not here. */
+    private void ended(ReplicaAddress voter, boolean left) {
+        fates.merge(voter.replica(), left ? LEFT : DIED, (before, now) -> before.equals(DIED) ? DIED : now);
+    }
+
+    /** Notes what the replicas at these endpoints have answered. */
+    public void surveyed(Collection<String> asked, Survey survey) {
+        survey.bestInformed().ifPresent(this::learn);
+        List<ReplicaAddress> missing = voters.stream()
+                .filter(voter -> !survey.hasAnswered(voter.replica()))
+                .filter(voter -> asked.contains(endpointOf(voter)) || fates.containsKey(voter.replica()))
+                .sorted(Comparator.comparing(ReplicaAddress::node))
+                .toList();
+        boolean lost = !survey.hasLeader() && voters.size() - missing.size() <= voters.size() / 2;
+        gone = lost ? missing : List.of();
+    }
+
+    /** Notes the voters that a replica names, unless newer ones are known. */
+    public void learn(GroupStatus status) {
+        if (status.appliedIndex() >= knownAtIndex) {
+            knownAtIndex = status.appliedIndex();
+            voters = Survey.votersOf(status);
+            fates.keySet()
+                    .retainAll(voters.stream().map(ReplicaAddress::replica).toList());
+        }
+        MembershipView own = view;
+        if (own != null) {
+            seen(own);
+        } else {
+            status.members().listed().forEach(this::reported);
+        }
+    }
+
+    /** A client that is no member knows the members from the replicas. */
+    private void reported(SeenMember member) {
+        for (ReplicaAddress voter : voters) {
+            if (!voter.node().equals(member.name())) {
+                continue;
+            }
+            switch (member.state()) {
+                case "left" -> ended(voter, true);
+                case "dead" -> ended(voter, false);
+                default -> fates.remove(voter.replica());
+            }
+        }
+    }
+
+    /** Returns which voters are gone and what repairs that; empty while a majority answers. */
+    public String text() {
+        if (gone.isEmpty()) {
+            return "";
+        }
+        List<String> each = new ArrayList<>();
+        for (ReplicaAddress voter : gone) {
+            String name = voter.node().isEmpty() ? "replica " + Long.toHexString(voter.replica()) : voter.node();
+            each.add(name + " " + fates.getOrDefault(voter.replica(), SILENT));
+        }
+        String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
+        String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";
+        return "the store has lost its majority: " + which + verb + " gone (" + String.join(", ", each)
+                + "). Start the voters again if they still have their directories; nothing is lost then. If they are"
+                + " gone for good, run " + COMMAND;
+    }
+}

@@ -1,0 +1,74 @@
+package io.murmuration.consensus.recovery;
+
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the replicas of one cluster have answered when they were asked for their status.
+ *
+ * @param answers one for each endpoint that has answered
+ */
+public record Survey(List<Answer> answers) {
+
+    /** Raft's order of logs. Among equal logs, every node chooses the same. */
+    private static final Comparator<GroupStatus> BY_LOG = Comparator.<GroupStatus>comparingLong(
+                    status -> status.account().lastTerm())
+            .thenComparingLong(GroupStatus::lastIndex)
+            .thenComparing(status -> !status.role().equals("learner"))
+            .thenComparingLong(GroupStatus::replica);
+
+    public Survey {
+        answers = List.copyOf(answers);
+    }
+
+    /** The status of the replica at an endpoint. */
+    public record Answer(String endpoint, GroupStatus status) {}
+
+    /** Returns the status with the newest configuration; empty if no replica knows one. */
+    public Optional<GroupStatus> bestInformed() {
+        return answers.stream()
+                .map(Answer::status)
+                .filter(status -> !votersOf(status).isEmpty())
+                .max(Comparator.comparingLong(GroupStatus::appliedIndex));
+    }
+
+    /** Returns the voters that a status names. */
+    public static List<ReplicaAddress> votersOf(GroupStatus status) {
+        return status.replicas().stream()
+                .filter(replica -> !replica.role().equals("learner"))
+                .map(ReplicaStatus::address)
+                .toList();
+    }
+
+    /** Returns whether this replica has answered, and takes part in the group. */
+    public boolean hasAnswered(long replica) {
+        return answers.stream()
+                .map(Answer::status)
+                .anyMatch(status ->
+                        status.replica() == replica && status.account().active());
+    }
+
+    /** Returns whether a replica knows a leader that a majority follows. */
+    public boolean hasLeader() {
+        return answers.stream().map(Answer::status).anyMatch(status -> status.quorum() && status.leader() != 0);
+    }
+
+    /** Returns whether a majority answers a leader, or has answered here and can elect one. */
+    public boolean hasMajority() {
+        List<ReplicaAddress> voters = bestInformed().map(Survey::votersOf).orElse(List.of());
+        long answering =
+                voters.stream().filter(voter -> hasAnswered(voter.replica())).count();
+        return hasLeader() || answering > voters.size() / 2;
+    }
+
+    /** Returns the replica with the most advanced log, voter or not; empty if all are empty. */
+    public Optional<Answer> mostAdvanced() {
+        return answers.stream()
+                .filter(answer -> answer.status().lastIndex() > 0)
+                .max(Comparator.comparing(Answer::status, BY_LOG));
+    }
+}
