@@ -6,6 +6,7 @@ import io.murmuration.config.ConfigService;
 import io.murmuration.config.rollout.Target;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Delivery;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.Queue;
 import io.murmuration.consensus.api.Bytes;
@@ -21,6 +22,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -29,14 +31,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writes a data directory with queues, jobs, latches, a staged rollout, services and users, and a
- * backup of it. {@link StoredMilestoneTest} opens both with all later releases. The normal build
- * does not run this: it was run once, with the sources of milestone 2 and {@code
- * -Dmurmuration.stored=FILE}.
+ * Writes what a release stores: queues, jobs, latches, a staged rollout, services, users and {@link
+ * ThirdMilestone all that came with milestone 3}. {@link StoredMilestoneTest} opens it with all
+ * later releases. The normal build does not run this: it is run once for each milestone, with its
+ * sources and {@code -Dmurmuration.stored=FILE}. The file has
+ *
+ * <ul>
+ *   <li>{@code data}, the directory that a crash leaves, with everything in its log;
+ *   <li>{@code stopped}, the same after a restart and an orderly stop, with all in a snapshot;
+ *   <li>{@code backup}.
+ * </ul>
  */
 class MilestoneData {
 
@@ -44,21 +53,19 @@ class MilestoneData {
 
     /** Starts the only node of a cluster, with its data in {@code directory}. */
     static Murmuration start(Path directory) {
-        return Murmuration.start(Map.of(
-                "murmuration.membership.name",
-                "alpha",
-                "murmuration.membership.bind.port",
-                0,
-                "murmuration.etcd.bind.port",
-                0,
-                "murmuration.consensus.data-dir",
-                directory.toString(),
-                "murmuration.consensus.expect",
-                1,
-                "murmuration.consensus.raft.segment-size",
-                "1 MiB",
-                "murmuration.consensus.client.session-ttl",
-                "24 h"));
+        return start(directory, Map.of());
+    }
+
+    private static Murmuration start(Path directory, Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(more);
+        settings.put("murmuration.membership.name", "alpha");
+        settings.put("murmuration.membership.bind.port", 0);
+        settings.put("murmuration.etcd.bind.port", 0);
+        settings.put("murmuration.consensus.data-dir", directory.toString());
+        settings.put("murmuration.consensus.expect", 1);
+        settings.put("murmuration.consensus.raft.segment-size", "1 MiB");
+        settings.put("murmuration.consensus.client.session-ttl", "24 h");
+        return Murmuration.start(settings);
     }
 
     static <T> T get(CompletionStage<T> stage) {
@@ -66,10 +73,9 @@ class MilestoneData {
     }
 
     @Test
-    void write(@TempDir Path folder) throws Exception {
+    void write(@TempDir Path data, @TempDir Path folder) throws Exception {
         String name = System.getProperty("murmuration.stored", "");
         assertThat(name).as("-Dmurmuration.stored, the file to write").isNotEmpty();
-        Path data = folder.resolve("data");
         try (Murmuration node = start(data)) {
             node.awaitCluster(Duration.ofMinutes(1));
             Coordination coordination = node.coordination();
@@ -90,12 +96,31 @@ class MilestoneData {
                     .allow("clerk", List.of(new Permission(KeyRange.prefix(Bytes.of("/shop/")), true, false))));
             get(coordination.users().grant("ann", "clerk"));
             get(coordination.users().setPassword("ann", "correct horse".toCharArray()));
+            ThirdMilestone.write(node, folder);
             Path backup = folder.resolve("backup");
             try (OutputStream out = Files.newOutputStream(backup)) {
                 get(coordination.backup()).writeTo(out);
             }
             // The node still runs: these are the files that a crash leaves.
-            pack(folder, Path.of(name));
+            copy(data, folder.resolve("data"));
+        }
+        copy(folder.resolve("data"), folder.resolve("stopped"));
+        takeSnapshots(folder.resolve("stopped"));
+        pack(folder, Path.of(name));
+    }
+
+    private static void takeSnapshots(Path data) throws InterruptedException {
+        Map<String, Object> always =
+                Map.of("murmuration.consensus.raft.snapshot-entries", 1, "murmuration.consensus.raft.kept-entries", 0);
+        try (Murmuration node = start(data, always)) {
+            node.awaitCluster(Duration.ofMinutes(1));
+            for (GroupAdmin group : List.of(
+                    node.coordination().admin(), ThirdMilestone.diary(node).admin())) {
+                long applied = get(group.status()).appliedIndex();
+                Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(() -> get(group.status()).firstIndex() >= applied);
+            }
         }
     }
 
@@ -123,11 +148,26 @@ class MilestoneData {
         get(config.rollouts().start(Target.nodes("alpha"), "ann", List.of(ConfigEdit.set("rates", "eur = 2"))));
     }
 
-    private static void pack(Path folder, Path into) throws IOException {
-        List<Path> files;
+    /** Leaves out records, which no other release reads, and locks, which name this machine. */
+    private static List<Path> files(Path folder) throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
-            files = all.filter(Files::isRegularFile).sorted().toList();
+            return all.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().endsWith(".rec") && !file.endsWith("lock"))
+                    .sorted()
+                    .toList();
         }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        for (Path file : files(from)) {
+            Path copy = to.resolve(from.relativize(file));
+            Files.createDirectories(copy.getParent());
+            Files.copy(file, copy);
+        }
+    }
+
+    private static void pack(Path folder, Path into) throws IOException {
+        List<Path> files = files(folder);
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(into))) {
             for (Path file : files) {
                 zip.putNextEntry(new ZipEntry(folder.relativize(file).toString().replace('\\', '/')));

@@ -181,7 +181,7 @@ class SettingsTest {
         return ReflectionSupport.tryToLoadClass(name).toOptional().orElseThrow();
     }
 
-    /** Spring is not on the class path: these are the names that the starter tells editors, and Spring Cloud's. */
+    /** Returns the properties that the starter tells editors, and those for Spring Cloud. */
     private static Set<String> offeredToSpring() throws IOException, ReflectiveOperationException {
         Set<String> found = new TreeSet<>();
         for (URL file : Collections.list(SettingsTest.class.getClassLoader().getResources(SPRING_METADATA))) {

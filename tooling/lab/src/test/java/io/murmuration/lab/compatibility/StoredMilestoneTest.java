@@ -28,40 +28,51 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What milestone 2 has stored opens whole: its data directory, and its backup. */
+/** What the milestones have stored opens whole: their data directories, and their backups. */
 class StoredMilestoneTest {
 
     @TempDir
     private Path folder;
 
-    @Test
-    void aDataDirectoryOpensWhole() throws Exception {
-        unpack();
-        try (Murmuration node = open(folder.resolve("data"))) {
+    @ParameterizedTest(name = "milestone {0}, {1}")
+    @CsvSource({"2, data", "3, data", "3, stopped"})
+    void aDataDirectoryOpensWhole(int milestone, String directory) throws Exception {
+        unpack(milestone);
+        try (Murmuration node = open(folder.resolve(directory))) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 2, 1, 1, 1, 1));
+            if (milestone >= 3) {
+                ThirdMilestone.checkReopened(node, folder);
+            }
             checkAll(node, mail, List.of("urgent", "ready"));
         }
     }
 
     /** Sessions have ended in a restored cluster, so the claimed item is ready again. */
-    @Test
-    void aBackupIsRestoredWhole() throws Exception {
-        unpack();
+    @ParameterizedTest(name = "milestone {0}")
+    @ValueSource(ints = {2, 3})
+    void aBackupIsRestoredWhole(int milestone) throws Exception {
+        unpack(milestone);
         Path restored = Files.createDirectory(folder.resolve("restored"));
         Backup.restore(folder.resolve("backup"), restored);
         try (Murmuration node = open(restored)) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 3, 1, 0, 1, 0));
+            if (milestone >= 3) {
+                ThirdMilestone.checkRestored(node);
+            }
             checkAll(node, mail, List.of("claimed", "urgent", "ready"));
         }
     }
 
-    private void unpack() throws IOException {
-        InputStream packed = StoredMilestoneTest.class.getResourceAsStream("/compatibility/milestone-2.zip");
+    private void unpack(int milestone) throws IOException {
+        InputStream packed =
+                StoredMilestoneTest.class.getResourceAsStream("/compatibility/milestone-" + milestone + ".zip");
         try (ZipInputStream zip = new ZipInputStream(Objects.requireNonNull(packed))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = folder.resolve(entry.getName());
@@ -94,6 +105,7 @@ class StoredMilestoneTest {
                 .returns(Health.WARNING, ServiceInstance::health)
                 .satisfies(one -> assertThat(one.metadata()).containsEntry("zone", "b"));
         assertThat(get(node.coordination().users().roles()))
+                .filteredOn(role -> !role.name().equals("root")) // of etcd's port
                 .singleElement()
                 .satisfies(role -> assertThat(role.name()).isEqualTo("clerk"));
         assertThat(Passwords.fits(

@@ -7,6 +7,7 @@ import io.murmuration.lab.faults.Program;
 import io.murmuration.lab.faults.UpgradeRun;
 import io.murmuration.lab.faults.WholeMachine;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -20,18 +21,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A rolling upgrade of a cluster with real processes. The properties {@code
  * murmuration.upgrade.rounds} and {@code murmuration.upgrade.seed} set the number of runs and the
- * seed of the clients' work, {@code murmuration.upgrade.from} the milestone, 1 or 2.
+ * seed of the clients' work, {@code murmuration.upgrade.from} the milestone, 1, 2 or 3.
  */
 @Tag("upgrade")
 @ExtendWith(WholeMachine.class)
 class UpgradeTest {
 
-    /** Both, or the one whose number is given. */
+    /** All, or the one whose number is given. */
     private static Stream<EarlierRelease> milestones() {
         int only = Integer.getInteger("murmuration.upgrade.from", 0);
-        return Stream.of(EarlierRelease.MILESTONE_1, EarlierRelease.MILESTONE_2)
-                .skip(only == 2 ? 1 : 0)
-                .limit(only == 0 ? 2 : 1);
+        List<EarlierRelease> all =
+                List.of(EarlierRelease.MILESTONE_1, EarlierRelease.MILESTONE_2, EarlierRelease.MILESTONE_3);
+        return only == 0 ? all.stream() : Stream.of(all.get(only - 1));
     }
 
     static Stream<Arguments> runs() {
