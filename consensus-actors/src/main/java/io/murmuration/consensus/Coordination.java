@@ -102,6 +102,7 @@ public final class Coordination implements Extension {
     private final ActorSystem<?> system;
     private final Workers workers;
     private final RunningCode code;
+    private final StartReminder reminder;
     private final AtomicBoolean started = new AtomicBoolean();
     private @Nullable CompletionStage<Done> handedOver;
 
@@ -114,6 +115,7 @@ public final class Coordination implements Extension {
     private Coordination(ActorSystem<?> system, CoordinationSettings settings, Premises environment) {
         this.settings = settings;
         this.system = system;
+        reminder = new StartReminder(system);
         inbox = new ClientInbox(this::joinAndStart);
         client = system.systemActorOf(
                 ClientActor.create(settings.client().core(), environment, inbox),
@@ -152,6 +154,7 @@ public final class Coordination implements Extension {
         client = whole.client;
         system = whole.system;
         code = whole.code;
+        reminder = whole.reminder;
         this.inbox = inbox;
         requests = inbox.as(caller);
         this.caller = caller;
@@ -358,6 +361,7 @@ public final class Coordination implements Extension {
 
     /** Joins the membership if the settings say how to, and does nothing otherwise. */
     private CompletionStage<?> joinMembership() {
+        reminder.starting();
         Membership membership = Membership.get(system);
         com.typesafe.config.Config written = system.settings().config().getConfig("murmuration.membership");
         boolean known = membership.settings().discovery().looksForOthers()
@@ -745,6 +749,7 @@ public final class Coordination implements Extension {
      * returns a client of the group. Call this on every node that should have a replica.
      */
     public <C, R> ReplicatedGroup<C, R> run(Replicated<C, R> replicated) {
+        reminder.usedBy("the group " + replicated.name());
         node.tell(new CoordinationActor.Host(replicated));
         return ask(replicated);
     }
@@ -815,6 +820,7 @@ public final class Coordination implements Extension {
      */
     public Listening listen(Consumer<CoordinationEvent> listener, Executor executor) {
         ListenerQueue calls = new ListenerQueue(listener, executor);
+        reminder.usedBy("a listener");
         node.tell(new CoordinationActor.Listen(calls));
         return () -> {
             calls.close();

@@ -3,9 +3,11 @@ package io.murmuration.consensus;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.annotation.InternalApi;
+import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.membership.HostSettings;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSettings;
 import java.time.Duration;
@@ -26,7 +28,8 @@ import java.util.concurrent.ExecutionException;
  *
  * <p>The settings are those of {@code application.conf} under {@code murmuration}. They can refer
  * to the environment, and system properties override them. Akka has the settings of {@code
- * murmuration-artery.conf} where {@code application.conf} has no others.
+ * murmuration-artery.conf} where {@code application.conf} has no others. Gossip, the store and
+ * Akka's remoting listen at {@code murmuration.host}.
  *
  * <p>The node keeps the process alive until it is closed, or until the process is told to stop.
  */
@@ -93,12 +96,25 @@ public final class Murmuration implements AutoCloseable {
     public static ActorSystem<Void> createSystem(Config settings) {
         ClassPreloader.start();
         return OwnSystem.withResources(() -> {
-            Config all = OwnSystem.complete(settings.withFallback(ConfigFactory.defaultApplication()));
+            Config all = HostSettings.withRemoting(
+                    OwnSystem.complete(settings.withFallback(ConfigFactory.defaultApplication())));
             // Reports a wrong setting before anything starts.
             MembershipSettings.from(all);
             CoordinationSettings.from(all);
-            return ActorSystem.create(Behaviors.empty(), NAME, all);
+            try {
+                return ActorSystem.create(Behaviors.empty(), NAME, all);
+            } catch (RemoteTransportException e) {
+                throw all.getString("murmuration.host").isEmpty() ? e : unbound(all, e);
+            }
         });
+    }
+
+    private static IllegalStateException unbound(Config all, RemoteTransportException failure) {
+        return new IllegalStateException(
+                "Akka's remoting cannot listen: murmuration.host = '" + all.getString("murmuration.host")
+                        + "' must be an address of this machine, and akka.remote.artery.canonical.port a free port or 0"
+                        + " (" + failure.getMessage() + ")",
+                failure);
     }
 
     /** Starts the node of an actor system, which may have started already. */

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,7 @@ final class Channels {
 
     /** Starts a channel. Each kind is started once. */
     <C extends Channel> RunningChannel<C> start(Kind kind, Function<Channel.Sender, C> create) {
+        published.usedBy(kind.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         C channel = create.apply((to, message) -> send(kind, to, message));
         RunningChannel<C> started = new RunningChannel<>(system, published, kind, channel);
         running.set(kind.number, started);

@@ -51,10 +51,12 @@ public final class Groups {
 
     private final ActorSystem<?> system;
     private final ActorRef<GroupsActor.Command> actor;
+    private final PublishedView published;
     private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
 
-    Groups(ActorSystem<?> system, ActorRef<GroupsActor.Command> actor) {
+    Groups(ActorSystem<?> system, ActorRef<GroupsActor.Command> actor, PublishedView published) {
         this.system = system;
+        this.published = published;
         this.actor = actor;
     }
 
@@ -83,6 +85,7 @@ public final class Groups {
             throw new IllegalArgumentException("the actor's path takes " + bytes + " bytes, at most "
                     + Rumour.GroupEntry.MAX_REF_BYTES + " can be published: " + serialized);
         }
+        published.usedBy("a group");
         actor.tell(new GroupsActor.Enter(key, ref, serialized));
     }
 
@@ -97,6 +100,7 @@ public final class Groups {
      */
     public <T> void subscribe(Key<T> key, ActorRef<GroupListing<T>> subscriber) {
         checkType(key);
+        published.usedBy("a group");
         actor.tell(new GroupsActor.Follow<>(key, subscriber));
     }
 
@@ -108,6 +112,7 @@ public final class Groups {
     /** Returns the actors that are in the group, as this node knows it now. */
     public <T> CompletionStage<List<ActorRef<T>>> find(Key<T> key) {
         checkType(key);
+        published.usedBy("a group");
         return AskPattern.<GroupsActor.Command, GroupListing.Snapshot<T>>ask(
                         actor, replyTo -> new GroupsActor.Find<>(key, replyTo), ASK_TIMEOUT, system.scheduler())
                 .thenApply(snapshot ->

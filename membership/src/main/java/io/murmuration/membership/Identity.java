@@ -69,7 +69,9 @@ record Identity(MembershipSettings settings, Optional<akka.actor.Address> remoti
 
     private Address akkaAddress() {
         akka.actor.Address remote = remoting.orElseThrow();
-        return new Address(remote.getHost().orElseThrow(), remote.getPort().orElseThrow());
+        return new Address(
+                remote.getHost().orElseThrow().replaceAll("[\\[\\]]", ""),
+                remote.getPort().orElseThrow());
     }
 
     /** Returns the initial attributes of the node. */

@@ -8,10 +8,12 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.ExtensionSetup;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.pattern.StatusReply;
 import io.murmuration.membership.discovery.ContactPoints;
 import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Binding;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The cluster membership of this node: join, leave, and the view of all members. There is one for
  * each actor system. Thread-safe. No packet is sent and no socket is opened before {@code join}.
+ * A node that is used for five seconds without it logs a warning.
  *
  * <p>Code without actors uses the futures and {@link #listen}. Actors can use {@link #manager} and
  * {@link #subscriptions}, which offer the same as messages. A future fails with {@link
@@ -50,7 +53,7 @@ public final class Membership implements Extension {
         this.system = system;
         this.settings = settings;
         this.node = node;
-        this.groups = new Groups(system, node.groups());
+        this.groups = new Groups(system, node.groups(), node.published());
         this.shared = new SharedState(node.channels());
         this.clocks = new Clocks(node.channels());
     }
@@ -118,7 +121,8 @@ public final class Membership implements Extension {
     /**
      * Joins the cluster that {@code seeds} belong to. If no seed answers within {@code join.grace},
      * or if there are none, the node starts a cluster of its own. It keeps contacting the seeds,
-     * and the clusters merge when one answers. A second call returns the result of the first.
+     * and the clusters merge when one answers. A second call returns the result of the first;
+     * its seeds are contacted, too.
      *
      * @return completes when this node is a member; fails with {@link JoinRefusedException} if a
      *     member refuses this node, with {@link IllegalStateException} if the node cannot start
@@ -289,6 +293,12 @@ public final class Membership implements Extension {
     /** Returns the clocks of the members, and the latencies between them. */
     public Clocks clocks() {
         return clocks;
+    }
+
+    /** Notes where the store listens and what it publishes, for a warning if that is loopback. */
+    @InternalApi
+    public void storeListensAt(Binding binding) {
+        node.loopback().published("the store", "murmuration.consensus", binding.bindHost(), binding.advertiseHost());
     }
 
     Channels channels() {

@@ -72,6 +72,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                     ConnectionBroken,
                     FromTransport,
                     Found,
+                    FoundLater,
                     Counted,
                     Wake {}
 
@@ -98,6 +99,9 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     /** The result of discovery. */
     record Found(@Nullable List<Address> seeds, @Nullable Throwable failure) implements Command {}
 
+    /** The seeds of a join that came after another, such as that of {@code Coordination.start}. */
+    record FoundLater(List<Address> seeds) implements Command {}
+
     /** The counters of the transport; null if it does not answer. */
     record Counted(@Nullable TransportCounters counters, GetStats get) implements Command {}
 
@@ -116,7 +120,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
             ActorRef<SubscriptionsActor.Command> subscriptions,
             ContactPoints contactPoints,
             Transport transport,
-            Channels channels) {}
+            Channels channels,
+            LoopbackWarnings loopback) {}
 
     private enum Stage {
         IDLE,
@@ -163,6 +168,9 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     private Stage stage = Stage.IDLE;
     private @Nullable Swim core;
     private @Nullable List<Address> seeds;
+    /** The seeds of the latest join that named some while another one had begun. */
+    private List<Address> laterSeeds = List.of();
+
     private @Nullable JoinReply outcome;
     private boolean discovering;
     private Duration pauseAlone = FIRST_PAUSE_ALONE;
@@ -199,6 +207,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                 .onMessage(FollowSubjects.class, this::onFollowSubjects)
                 .onMessage(ConnectionBroken.class, this::onConnectionBroken)
                 .onMessage(Found.class, this::onFound)
+                .onMessage(FoundLater.class, this::onFoundLater)
                 .onMessage(Join.class, join -> onJoin(null, join.replyTo()))
                 .onMessage(JoinSeeds.class, join -> onJoin(join.seeds(), join.replyTo()))
                 .onMessage(Leave.class, this::onLeave)
@@ -247,6 +256,12 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     }
 
     private Behavior<Command> onJoin(@Nullable List<Address> wanted, ActorRef<JoinReply> replyTo) {
+        if (wanted != null && !wanted.isEmpty() && stage != Stage.IDLE && stage != Stage.OVER) {
+            getContext()
+                    .pipeToSelf(
+                            settings.network().find(ContactPoints.of(wanted)),
+                            (found, failure) -> new FoundLater(found == null ? wanted : found));
+        }
         if (outcome != null) {
             answer(replyTo, outcome);
             return this;
@@ -333,11 +348,20 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                     .warn("the cluster name is the default, and other machines can reach this node: clusters with the"
                             + " same name merge when they meet: set murmuration.membership.cluster-name");
         }
+        noteEndpoints();
         parts.subscriptions().tell(new SubscriptionsActor.Reset(created.view()));
         alarm.start(getContext().getSystem().scheduler());
         startJoining();
         List.copyOf(pendingCalls).forEach(this::with);
         pendingCalls.clear();
+    }
+
+    private void noteEndpoints() {
+        MembershipSettings.Network network = settings.network();
+        if (network.transport() == MembershipSettings.Transport.UDP) {
+            parts.loopback().published("gossip", MembershipSettings.ROOT, network.bindHost(), network.advertiseHost());
+        }
+        parts.identity().remoting().flatMap(akka.actor.Address::getHost).ifPresent(parts.loopback()::remoting);
     }
 
     private void onBindFailed(String reason) {
@@ -390,16 +414,33 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
             return this;
         }
         seeds = found.seeds();
-        log.seeds(found.seeds());
         if (discovering) {
             timers.startSingleTimer(Wake.DISCOVER, untilNextLookUp());
         }
+        return useSeeds();
+    }
+
+    private Behavior<Command> onFoundLater(FoundLater found) {
+        laterSeeds = found.seeds();
+        return seeds == null ? this : useSeeds();
+    }
+
+    private Behavior<Command> useSeeds() {
+        List<Address> all = allSeeds();
+        log.seeds(all);
+        parts.loopback().seeds(all);
         if (stage == Stage.BINDING) {
             startJoining();
         } else if (core != null) {
-            core.seeds(found.seeds());
+            core.seeds(all);
         }
         return this;
+    }
+
+    private List<Address> allSeeds() {
+        List<Address> all = new ArrayList<>(seeds == null ? List.of() : seeds);
+        laterSeeds.stream().filter(seed -> !all.contains(seed)).forEach(all::add);
+        return all;
     }
 
     /**
@@ -419,8 +460,8 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     /** Starts to join when both this node's address and the seeds are known. */
     private void startJoining() {
-        List<Address> known = seeds;
-        if (core != null && known != null) {
+        if (core != null && seeds != null) {
+            List<Address> known = allSeeds();
             stage = Stage.JOINING;
             with((running, now) -> running.join(known, now, effects));
         }

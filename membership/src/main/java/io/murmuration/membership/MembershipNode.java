@@ -19,7 +19,8 @@ record MembershipNode(
         ActorRef<SubscriptionsActor.Command> subscriptionsActor,
         ActorRef<GroupsActor.Command> groups,
         ActorRef<WatchActor.Command> watch,
-        Channels channels) {
+        Channels channels,
+        LoopbackWarnings loopback) {
 
     static final String WATCH_NAME = "murmuration-watch";
 
@@ -40,6 +41,8 @@ record MembershipNode(
             Function<MembershipActor.Parts, Behavior<MembershipActor.Command>> manager) {
         Identity identity = Identity.of(system, settings);
         PublishedView published = new PublishedView(identity);
+        published.onUse(new JoinReminder(system, published, settings.discovery().looksForOthers())::usedBy);
+        LoopbackWarnings loopback = new LoopbackWarnings();
         ActorRef<SubscriptionsActor.Command> subscriptions =
                 system.systemActorOf(SubscriptionsActor.create(published), "murmuration-subscriptions", Props.empty());
         Channels channels = new Channels(system, published);
@@ -49,7 +52,8 @@ record MembershipNode(
                 subscriptions,
                 contactPoints,
                 Surroundings.of(system).transport().apply(settings.network()),
-                channels);
+                channels,
+                loopback);
         ActorRef<MembershipActor.Command> membership =
                 system.systemActorOf(manager.apply(parts), "murmuration-membership", Props.empty());
         channels.sendThrough(membership);
@@ -58,7 +62,7 @@ record MembershipNode(
         ActorRef<WatchActor.Command> watch =
                 system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, Props.empty());
         leaveOnShutdown(system, settings, membership.narrow());
-        return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels);
+        return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);
     }
 
     private static void leaveOnShutdown(

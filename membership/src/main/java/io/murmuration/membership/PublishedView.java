@@ -3,6 +3,7 @@ package io.murmuration.membership;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.util.Collections;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** State of the membership that other threads read. Each field has one writer. */
@@ -11,6 +12,7 @@ final class PublishedView {
     private volatile MembershipView view;
     private volatile @Nullable NodeId self;
     private volatile Runnable onChange = () -> {};
+    private volatile Consumer<String> onUse = user -> {};
 
     /** Creates a view without members. */
     PublishedView(Identity identity) {
@@ -45,6 +47,16 @@ final class PublishedView {
     /** Sets what is called after each change of the view. */
     void onChange(Runnable action) {
         onChange = action;
+    }
+
+    /** Notes that {@code user}, such as "a subscriber", needs members. */
+    void usedBy(String user) {
+        onUse.accept(user);
+    }
+
+    /** Sets what is called when something needs members. */
+    void onUse(Consumer<String> action) {
+        onUse = action;
     }
 
     /** Called by the actor that owns the protocol. */

@@ -24,7 +24,6 @@ public record SecuritySettings(@Nullable LiveKeys keys, boolean acceptOpen) {
     public static final String ROOT = "murmuration.security";
 
     private static final SortedSet<String> KNOWN = SettingsReader.keys("keys", "accept-open");
-    private static final String REFERENCE = "reference.conf";
     private static final String MEMBERSHIP = MembershipSettings.ROOT + ".";
     private static final String CONSENSUS = "murmuration.consensus.";
 
@@ -53,12 +52,17 @@ public record SecuritySettings(@Nullable LiveKeys keys, boolean acceptOpen) {
 
     /**
      * Returns the configuration with what the keys say of this node: its cluster, name, address and
-     * seeds. A setting that the application has made itself stays.
+     * seeds. A setting that the application has made itself stays, and so does what follows from
+     * {@code murmuration.host} and {@code murmuration.insecure} for gossip and the store.
      *
      * @throws IllegalArgumentException if the application names another cluster or node than the
      *     certificate
      */
     public static Config complete(Config application) {
+        return withKeys(HostSettings.withGossipAndStore(application));
+    }
+
+    private static Config withKeys(Config application) {
         LiveKeys live = from(application).keys();
         if (live == null) {
             return application;
@@ -88,8 +92,7 @@ public record SecuritySettings(@Nullable LiveKeys keys, boolean acceptOpen) {
     }
 
     private static void add(Config application, Map<String, Object> told, String key, Object value) {
-        if (application.hasPath(key)
-                && application.getValue(key).origin().description().startsWith(REFERENCE)) {
+        if (HostSettings.isDefault(application, key)) {
             told.put(key, value);
         }
     }

@@ -35,6 +35,7 @@ public final class SettingsReader {
 
     private static final SortedSet<String> BLOCKS =
             keys("membership", "security", "record", "consensus", "config", "services", "management", "akka-lease");
+    private static final SortedSet<String> PLAIN = keys("host", "insecure");
     private static final int MISSPELT = 2;
 
     private final String root;
@@ -78,6 +79,12 @@ public final class SettingsReader {
                 LOG.warn("settings without effect: key=murmuration.{} missing=the library murmuration-{}", name, name);
             } else if (!used.contains(name) && distance(name, known) <= MISSPELT) {
                 LOG.warn("settings without effect: key=murmuration.{} advice=write murmuration.{}", name, known);
+            } else if (!used.contains(name)) {
+                similar(name, PLAIN)
+                        .ifPresent(meant -> LOG.warn(
+                                "settings without effect: key=murmuration.{} advice=write murmuration.{}",
+                                name,
+                                meant));
             }
         }
     }

@@ -26,7 +26,10 @@ import java.util.Map;
 final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Command> {
 
     /** The messages that the actor accepts. */
-    sealed interface Command permits MembershipSubscription, Publish, Reset, Forward, Listen, Unlisten {}
+    sealed interface Command permits MembershipSubscription, Follow, Publish, Reset, Forward, Listen, Unlisten {}
+
+    /** Subscribes an actor that every node has, and that waits for no members. */
+    record Follow(ActorRef<MembershipUpdate> subscriber) implements Command {}
 
     /** The view has changed. */
     record Publish(MembershipEvent event) implements Command {}
@@ -70,6 +73,7 @@ final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Comma
                 .onMessage(Publish.class, this::onPublish)
                 .onMessage(Reset.class, this::onReset)
                 .onMessage(Forward.class, this::onForward)
+                .onMessage(Follow.class, follow -> subscribe(follow.subscriber()))
                 .onMessage(Subscribe.class, this::onSubscribe)
                 .onMessage(SubscribeAcknowledged.class, this::onSubscribeAcknowledged)
                 .onMessage(Acknowledge.class, this::onAcknowledge)
@@ -112,13 +116,19 @@ final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Comma
     }
 
     private Behavior<Command> onSubscribe(Subscribe subscribe) {
-        getContext().watch(subscribe.subscriber());
-        subscribers.put(subscribe.subscriber(), true);
-        subscribe.subscriber().tell(new MembershipUpdate.Snapshot(view));
+        published.usedBy("a subscriber");
+        return subscribe(subscribe.subscriber());
+    }
+
+    private Behavior<Command> subscribe(ActorRef<MembershipUpdate> subscriber) {
+        getContext().watch(subscriber);
+        subscribers.put(subscriber, true);
+        subscriber.tell(new MembershipUpdate.Snapshot(view));
         return this;
     }
 
     private Behavior<Command> onSubscribeAcknowledged(SubscribeAcknowledged subscribe) {
+        published.usedBy("a subscriber");
         pace(subscribe.subscriber());
         return this;
     }
@@ -178,6 +188,7 @@ final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Comma
     private Behavior<Command> onListen(Listen listen) {
         ActorRef<ListenerActor.Command> listener = getContext().spawnAnonymous(ListenerActor.create(listen.gate()));
         listeners.put(listen.gate(), listener);
+        published.usedBy("a listener");
         pace(listener.narrow());
         return this;
     }

@@ -116,7 +116,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     static Behavior<Command> create(PublishedView published, ActorRef<SubscriptionsActor.Command> subscriptions) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> {
             ActorRef<MembershipUpdate> updates = context.messageAdapter(MembershipUpdate.class, Updated::new);
-            subscriptions.tell(MembershipSubscription.Subscribe.create(updates));
+            subscriptions.tell(new SubscriptionsActor.Follow(updates));
             return new WatchActor(context, timers, published);
         }));
     }

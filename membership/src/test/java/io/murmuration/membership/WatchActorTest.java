@@ -83,6 +83,6 @@ class WatchActorTest {
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
-        assertThat(subscriptions.receiveMessage(SOON)).isInstanceOf(MembershipSubscription.Subscribe.class);
+        assertThat(subscriptions.receiveMessage(SOON)).isInstanceOf(SubscriptionsActor.Follow.class);
     }
 }

@@ -56,7 +56,7 @@ public class MurmurationAutoConfiguration {
     static ActorSystem<?> createSystem(Environment environment) {
         SpringSettings settings = new SpringSettings(environment);
         return settings.checked(() -> {
-            Config own = ConfigFactory.parseString(NO_HOOKS).withFallback(settings.read());
+            Config own = settings.read().withFallback(ConfigFactory.parseString(NO_HOOKS));
             return Murmuration.createSystem(own);
         });
     }

@@ -41,6 +41,8 @@ import org.springframework.core.env.StandardEnvironment;
  * keys are those of {@code reference.conf}, with Spring's relaxed names. Other properties are
  * passed on as they are, and the libraries refuse them. Other environment variables are ignored, as
  * Kubernetes sets some for each service.
+ *
+ * <p>The properties {@code akka.*} are passed on in the same way. Akka refuses no unknown keys.
  */
 final class SpringSettings {
 
@@ -53,6 +55,11 @@ final class SpringSettings {
     static final String AWAIT_CLUSTER = "await-cluster";
     static final String AWAIT_IMPORT = "await-import";
     static final String USUAL_AWAIT_IMPORT = "10s";
+
+    private static final String AKKA = "akka";
+
+    /** Blocks of Akka whose keys are names of classes. */
+    private static final Set<String> BY_CLASS = Set.of("serialization-bindings", "serialization-identifiers");
 
     private static final String[] OWN_KEYS = {ENABLED, AWAIT_CLUSTER, AWAIT_IMPORT};
 
@@ -117,12 +124,72 @@ final class SpringSettings {
         refuseUnknownOwn();
         Config settings = ConfigFactory.parseMap(others(), "properties of the application");
         for (Map.Entry<String, ConfigValue> setting : known.entrySet()) {
-            ConfigValue value = value(setting.getKey(), setting.getValue());
+            ConfigValue value = value(ROOT + "." + setting.getKey(), setting.getValue());
             if (value != null) {
                 settings = settings.withValue(ROOT + "." + setting.getKey(), value);
             }
         }
-        return settings;
+        return settings.withFallback(akka());
+    }
+
+    /** Returns the properties {@code akka.*}: known ones by relaxed names, others as written. */
+    private Config akka() {
+        Config reference = ConfigFactory.defaultReference(SpringSettings.class.getClassLoader())
+                .withOnlyPath(AKKA);
+        Set<ConfigurationPropertyName> found = new HashSet<>();
+        Config akka = ConfigFactory.empty();
+        for (Map.Entry<String, ConfigValue> usual : reference.entrySet()) {
+            String key = usual.getKey();
+            ConfigValue value = ConfigurationPropertyName.isValid(key) ? value(key, usual.getValue()) : null;
+            if (value != null) {
+                found.add(ConfigurationPropertyName.of(key));
+                akka = akka.withValue(key, asWritten(value, usual.getValue()));
+            }
+        }
+        for (ConfigurationPropertySource source : sources) {
+            if (!isOfEnvironment(source) && source.getUnderlyingSource() instanceof EnumerablePropertySource<?> file) {
+                akka = akka.withFallback(unknownOfAkka(file, found, reference));
+            }
+        }
+        return akka;
+    }
+
+    /** YAML reads {@code off} as false, but some settings of Akka take only the word. */
+    private static ConfigValue asWritten(ConfigValue value, ConfigValue usual) {
+        return value.unwrapped() instanceof Boolean on && usual.valueType() == ConfigValueType.STRING
+                ? ConfigValueFactory.fromAnyRef(on ? "on" : "off")
+                : value;
+    }
+
+    /** Returns what has no default, such as bindings of serializers and own dispatchers. */
+    private Config unknownOfAkka(
+            EnumerablePropertySource<?> source, Set<ConfigurationPropertyName> found, Config reference) {
+        Config unknown = ConfigFactory.empty();
+        for (String written : source.getPropertyNames()) {
+            Object value = written.startsWith(AKKA + ".") ? source.getProperty(written) : null;
+            if (value == null) {
+                continue;
+            }
+            ConfigurationPropertyName name = ConfigurationPropertyName.adapt(written, '.');
+            String path = akkaPath(written);
+            // An empty block of YAML arrives as an empty text.
+            boolean emptyBlock = value.toString().isEmpty() && reference.hasPath(path);
+            if (!found.contains(name) && !found.contains(name.getParent()) && !emptyBlock) {
+                ConfigurationProperty property =
+                        new ConfigurationProperty(name, value, PropertySourceOrigin.get(source, written));
+                unknown = unknown.withValue(path, ConfigValueFactory.fromAnyRef(plain(written, property)));
+            }
+        }
+        return unknown;
+    }
+
+    private static String akkaPath(String written) {
+        List<String> elements = elements(written);
+        if (elements.size() > 3 && BY_CLASS.contains(elements.get(2))) {
+            String type = String.join(".", elements.subList(3, elements.size()));
+            return ConfigUtil.joinPath(AKKA, elements.get(1), elements.get(2), type);
+        }
+        return ConfigUtil.joinPath(elements);
     }
 
     /**
@@ -148,7 +215,7 @@ final class SpringSettings {
         if (usual.valueType() == ConfigValueType.OBJECT) {
             return null;
         }
-        ConfigurationPropertyName name = ConfigurationPropertyName.of(ROOT + "." + key);
+        ConfigurationPropertyName name = ConfigurationPropertyName.of(key);
         for (ConfigurationPropertySource source : sources) {
             ConfigurationProperty property = source.getConfigurationProperty(name);
             if (property != null) {
@@ -169,12 +236,12 @@ final class SpringSettings {
             if (item == null) {
                 return list;
             }
-            list.add(plain(ROOT + "." + key, item));
+            list.add(plain(key, item));
         }
     }
 
     private ConfigValue value(String key, ConfigurationProperty property, ConfigValue usual) {
-        Object value = plain(ROOT + "." + key, property);
+        Object value = plain(key, property);
         if (usual.valueType() == ConfigValueType.LIST && value instanceof String text) {
             return ConfigValueFactory.fromIterable(Stream.of(text.split(",", -1))
                     .map(String::strip)
@@ -270,10 +337,7 @@ final class SpringSettings {
      */
     private void putTexts(Map<String, Object> all, EnumerablePropertySource<?> source) {
         for (String written : source.getPropertyNames()) {
-            List<String> elements = new ArrayList<>();
-            ELEMENT.matcher(written)
-                    .results()
-                    .forEach(found -> elements.add(found.group(1) == null ? found.group() : found.group(1)));
+            List<String> elements = elements(written);
             int from = textsFrom(elements);
             Object value = from == 0 || from == elements.size() ? null : source.getProperty(written);
             if (value != null) {
@@ -301,6 +365,13 @@ final class SpringSettings {
         }
         boolean instance = path.equals(ROOT + ".services.instances") && elements.size() > 4;
         return instance && elements.get(4).equals("metadata") ? 5 : 0;
+    }
+
+    private static List<String> elements(String written) {
+        return ELEMENT.matcher(written)
+                .results()
+                .map(found -> found.group(1) == null ? found.group() : found.group(1))
+                .toList();
     }
 
     private static List<String> elements(ConfigurationPropertyName name) {

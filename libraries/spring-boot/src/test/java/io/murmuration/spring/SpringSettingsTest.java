@@ -283,4 +283,42 @@ class SpringSettingsTest {
                 .hasMessageContaining("murmuration.membership.name = ${NODE}")
                 .hasMessageContaining("NODE");
     }
+
+    @Test
+    void propertiesOfAkkaArePassedOn() {
+        Config read = read("""
+                akka:
+                  loglevel: OFF
+                  loggers: [akka.event.slf4j.Slf4jLogger]
+                  logDeadLetters: 3
+                  cluster:
+                  actor:
+                    provider: local
+                    serialization-bindings:
+                      "[com.shop.Order]": jackson-cbor
+                      com.shop.Refund: jackson-json
+                    deployment./workers.router: ${ROUTER}
+                  remote.artery.canonical.port: 1
+                  own.hosts: [a, b]
+                """, Map.of("AKKA_REMOTE_ARTERY_CANONICAL_PORT", "7102", "ROUTER", "random-pool"));
+
+        assertThat(read.getString("akka.actor.provider")).isEqualTo("local");
+        assertThat(read.getString("akka.loglevel")).isEqualTo("off");
+        assertThat(read.getStringList("akka.loggers")).containsExactly("akka.event.slf4j.Slf4jLogger");
+        assertThat(read.getInt("akka.log-dead-letters")).isEqualTo(3);
+        assertThat(read.getInt("akka.remote.artery.canonical.port")).isEqualTo(7102);
+        assertThat(read.getObject("akka.actor.serialization-bindings").unwrapped())
+                .containsEntry("com.shop.Order", "jackson-cbor")
+                .containsEntry("com.shop.Refund", "jackson-json");
+        assertThat(read.getString("akka.actor.deployment./workers.router")).isEqualTo("random-pool");
+        assertThat(read.getStringList("akka.own.hosts")).containsExactly("a", "b");
+        assertThat(read.hasPath("akka.cluster.seed-nodes")).isTrue();
+    }
+
+    @Test
+    void theHostIsAPropertyLikeTheOthers() {
+        Config read = read("murmuration.insecure: true", Map.of("MURMURATION_HOST", "192.0.2.1"));
+
+        assertThat(MembershipSettings.from(read).network().bindHost()).isEqualTo("192.0.2.1");
+    }
 }

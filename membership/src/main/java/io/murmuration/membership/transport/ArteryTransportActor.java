@@ -55,8 +55,8 @@ final class ArteryTransportActor extends AbstractBehavior<TransportCommand> {
             ActorRef<TransportEvent> owner) {
         super(context);
         this.resolver = resolver;
-        this.self = new Address(
-                self.address().host().get(), (int) self.address().port().get());
+        this.self = new Address(self.address().host().get().replaceAll("[\\[\\]]", ""), (int)
+                self.address().port().get());
         this.system = self.address().system();
         this.path = self.toStringWithoutAddress();
         this.nanoClock = nanoClock;

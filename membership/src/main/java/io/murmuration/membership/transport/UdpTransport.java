@@ -20,8 +20,10 @@ public record UdpTransport(
     /** The setting that errors name if the port is in use. */
     static final String PORT_KEY = "murmuration.membership.bind.port";
 
-    /** The setting that errors name if the host is not an address of this machine. */
-    static final String HOST_KEY = "murmuration.membership.bind.host";
+    private static final String HOST_KEY = "murmuration.membership.bind.host";
+
+    /** The settings that errors name if the host is not an address of this machine. */
+    static final String HOST_KEYS = "murmuration.host or " + HOST_KEY;
 
     private static final int MAX_WAITING = 512;
 

@@ -69,7 +69,7 @@ final class UdpTransportActor extends AbstractBehavior<Object> {
     private Behavior<Object> onBindHost(BindHost found) {
         InetAddress host = found.address();
         if (host == null) {
-            return bindFailed("host not known", UdpTransport.HOST_KEY + " to an address of this machine");
+            return bindFailed("host not known", UdpTransport.HOST_KEYS + " to an address of this machine");
         }
         Sealing sealing = settings.sealing();
         Subject subject =
@@ -101,7 +101,7 @@ final class UdpTransportActor extends AbstractBehavior<Object> {
             new DatagramSocket(0, host).close();
             return UdpTransport.PORT_KEY + " to a free port, or to 0 for any";
         } catch (SocketException e) {
-            return UdpTransport.HOST_KEY + " to an address that this machine has";
+            return UdpTransport.HOST_KEYS + " to an address that this machine has";
         }
     }
 

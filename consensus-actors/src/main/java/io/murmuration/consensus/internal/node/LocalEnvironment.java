@@ -37,6 +37,7 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
         if (network.artery()) {
             return artery(receiver);
         }
+        Membership.get(system).storeListensAt(network.binding());
         return SocketTransport.open(sockets().at(network.binding()), receiver);
     }
 

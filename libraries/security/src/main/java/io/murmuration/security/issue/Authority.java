@@ -380,6 +380,16 @@ public final class Authority {
     }
 
     /**
+     * Makes a key file that all nodes can share, whatever their names and addresses are. Like the
+     * file of one node, it has no key of the CA.
+     */
+    public String anyNode(Duration life, Instant now) {
+        Subject subject = new Subject(Subject.Kind.ANY_NODE, cluster, "");
+        List<String> head = head("# Keys of " + subject + ". Whoever has them can act as any of its nodes.");
+        return file(subject, hosts(""), head, gossipKeys, Validity.of(life, now));
+    }
+
+    /**
      * Returns the hosts that browsers and other programs compare with the certificate. Nodes do
      * not: their addresses may change.
      */

@@ -86,8 +86,8 @@ final class KeyChange {
     Authority apply(Authority authority, Asked asked, KeyFolder before, Instant now) {
         Path file = asked.authority();
         if (option() != null && !asked.complete()) {
-            throw new IllegalArgumentException(
-                    option() + " needs --replace and all nodes that stay in the cluster, as in alpha=10.0.0.1");
+            throw new IllegalArgumentException(option()
+                    + " needs --replace and all nodes that stay in the cluster, as in alpha=10.0.0.1, or --shared");
         }
         for (String name : revoked) {
             Subject.checkLabel("node or user", name);
@@ -127,6 +127,10 @@ final class KeyChange {
 
     /** A mistyped name leaves the one who is meant in the cluster, and cannot be taken back. */
     private void refuseMistyped(String name, Authority authority, KeyFolder.Named made, KeyFolder before) {
+        if (before.isShared(name)) {
+            throw new IllegalArgumentException("--revoke " + name + ": the shared keys name no node, so they cannot be "
+                    + "revoked: change the CA with --new-ca");
+        }
         if (made.nodes().containsKey(name) || made.users().contains(name)) {
             throw new IllegalArgumentException("--revoke " + name + ": the same command makes new keys for " + name
                     + ": name only those that stay");

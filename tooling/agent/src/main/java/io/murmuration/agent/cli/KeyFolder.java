@@ -26,8 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyFolder {
 
-    /** Whose files are made: nodes with their addresses, and users. */
+    /**
+     * Whose files are made: nodes with their addresses, and users. The file that all nodes share
+     * counts as that of a node named {@link #SHARED} with an empty address.
+     */
     record Named(Map<String, String> nodes, List<String> users) {}
+
+    /** The name of the file that all nodes can share. */
+    static final String SHARED = "shared";
 
     static final String ENDING = ".keys";
 
@@ -79,9 +85,22 @@ final class KeyFolder {
         Keys found = files.get(target(name));
         return found != null
                         && found.subject().cluster().equals(cluster)
-                        && found.subject().name().equals(name)
+                        && nameOf(found).equals(name)
                 ? found
                 : null;
+    }
+
+    private static String nameOf(Keys keys) {
+        return isShared(keys) ? SHARED : keys.subject().name();
+    }
+
+    private static boolean isShared(@Nullable Keys keys) {
+        return keys != null && keys.subject().kind() == Subject.Kind.ANY_NODE;
+    }
+
+    /** Returns whether the file of this name is the one that all nodes share. */
+    boolean isShared(String name) {
+        return isShared(of(name));
     }
 
     /** Returns whether there is a file of a user with this name. */
@@ -93,8 +112,8 @@ final class KeyFolder {
     private SortedMap<String, Keys> all(Subject.Kind kind) {
         SortedMap<String, Keys> all = new TreeMap<>();
         for (Keys each : files.values()) {
-            String name = each.subject().name();
-            if (each.subject().kind() == kind && each.equals(of(name))) {
+            String name = nameOf(each);
+            if ((isShared(each) ? Subject.Kind.NODE : each.subject().kind()) == kind && each.equals(of(name))) {
                 all.put(name, each);
             }
         }
@@ -116,8 +135,8 @@ final class KeyFolder {
                     + " to add nodes or users, or to renew their keys");
         }
         for (Keys keys : files.values()) {
-            if (keys.equals(of(keys.subject().name()))) {
-                throw refused(withoutAuthority(target(keys.subject().name())));
+            if (keys.equals(of(nameOf(keys)))) {
+                throw refused(withoutAuthority(target(nameOf(keys))));
             }
         }
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes the keys of a cluster: one file for each node and user. */
+/** Makes the keys of a cluster: one file for each node or for all, and one for each user. */
 @Command(
         name = "keys",
         description = "Makes keys for the nodes and users of a cluster, with which all connections are encrypted.",
@@ -51,6 +51,11 @@ final class KeysCommand implements Callable<Integer> {
             paramLabel = "NODE=ADDRESS",
             description = "A node, and where others reach its gossip: HOST or HOST:PORT (default port: 7100).")
     private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--shared",
+            description = "Make shared.keys, one file for all nodes, whatever their names and addresses are.")
+    private boolean shared;
 
     @Option(
             names = "--user",
@@ -188,6 +193,15 @@ final class KeysCommand implements Callable<Integer> {
                 throw new IllegalArgumentException("node " + name + " is named twice");
             }
         }
+        if (shared && addresses.put(KeyFolder.SHARED, "") != null) {
+            throw new IllegalArgumentException("--shared and node " + KeyFolder.SHARED + " would have the same file: "
+                    + "choose another name for the node");
+        }
+        boolean named = addresses.containsKey(KeyFolder.SHARED) || users.contains(KeyFolder.SHARED);
+        if (named && before.of(KeyFolder.SHARED) != null && before.isShared(KeyFolder.SHARED) != shared) {
+            throw new IllegalArgumentException(before.target(KeyFolder.SHARED) + " has the keys of "
+                    + (shared ? "one node or user: choose another folder with --out" : "all nodes: give --shared"));
+        }
         return addresses;
     }
 
@@ -208,14 +222,17 @@ final class KeysCommand implements Callable<Integer> {
         change.refuseWithoutAuthority();
         if (addresses.isEmpty()) {
             throw new IllegalArgumentException("no node is named: add alpha=10.0.0.1, for a node alpha at that "
-                    + "address, or --ca FILE for users of a cluster that has keys");
+                    + "address, --shared for one file that all nodes use, or --ca FILE for users of a cluster that "
+                    + "has keys");
         }
         Authority authority = Authority.create(cluster, now);
         before.refuseOtherAuthority(CA);
         if (!users.contains(ADMIN)) {
             users.add(0, ADMIN);
         }
-        return authority.planned(List.copyOf(addresses.values()), voters(addresses.size()));
+        List<String> seeds =
+                addresses.values().stream().filter(each -> !each.isEmpty()).toList();
+        return seeds.isEmpty() ? authority : authority.planned(seeds, voters(seeds.size()));
     }
 
     /** An even number of voters survives no more failures than one fewer. */
@@ -227,7 +244,11 @@ final class KeysCommand implements Callable<Integer> {
     private Map<String, String> texts(Authority authority, Map<String, String> addresses, Instant now) {
         Map<String, String> texts = new LinkedHashMap<>();
         Duration life = Duration.ofDays(days);
-        addresses.forEach((name, address) -> add(texts, authority, name, authority.node(name, address, life, now)));
+        addresses.forEach((name, address) -> add(
+                texts,
+                authority,
+                name,
+                address.isEmpty() ? authority.anyNode(life, now) : authority.node(name, address, life, now)));
         users.forEach(user -> add(texts, authority, user, authority.user(user, life, now)));
         return texts;
     }
@@ -297,7 +318,12 @@ final class KeysCommand implements Callable<Integer> {
                             ? ", who may do everything"
                             : ", who sees members and metrics; for more: murmuration user grant " + name + " ROLE");
         }
-        String copy = "copy it to " + (address.endsWith(":" + PORT) ? address.replaceFirst(":\\d+$", "") : address);
+        if (address.isEmpty() && former == null) {
+            return "give it to all nodes, as murmuration.security.keys or with node --keys, and set the host of each";
+        }
+        String copy = address.isEmpty()
+                ? "copy it to each node"
+                : "copy it to " + (address.endsWith(":" + PORT) ? address.replaceFirst(":\\d+$", "") : address);
         return former == null
                 ? copy + ", then: murmuration node --keys " + name + KeyFolder.ENDING
                 : copy + ", which then logs: new keys in use, serial "
@@ -333,7 +359,7 @@ final class KeysCommand implements Callable<Integer> {
         StringBuilder command = new StringBuilder("murmuration keys " + cluster);
         named.nodes()
                 .forEach((name, address) ->
-                        command.append(" ").append(name).append("=").append(address));
+                        command.append(address.isEmpty() ? " --shared" : " " + name + "=" + address));
         named.users().forEach(name -> command.append(" --user ").append(name));
         command.append(" --ca ").append(authorityFile).append(" --replace");
         if (days != DAYS) {

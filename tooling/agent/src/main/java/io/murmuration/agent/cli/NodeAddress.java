@@ -31,6 +31,10 @@ final class NodeAddress {
     /** Names the keys if no option does. */
     static final String KEYS_VARIABLE = "MURMURATION_KEYS";
 
+    /** Why a command may not find a node that runs. */
+    static final String OF_APPLICATIONS = "A node in an application answers commands only with the module "
+            + "murmuration-management and murmuration.management.enabled = on";
+
     @ArgGroup(multiplicity = "0..*")
     private List<Choice> choices = new ArrayList<>();
 
@@ -216,7 +220,7 @@ final class NodeAddress {
             throw new CommandFailure(
                     ExitCode.UNREACHABLE,
                     "no node is running on this machine (no run file of a running process in " + folder
-                            + "): start one with `murmuration node`, or give --http URL");
+                            + "): start one with `murmuration node`, or give --http URL. " + OF_APPLICATIONS);
         }
         if (name == null) {
             if (running.size() > 1) {
@@ -232,7 +236,7 @@ final class NodeAddress {
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.UNREACHABLE,
                         "no node named '" + name + "' is running on this machine; running: " + names + " (in " + folder
-                                + ")"));
+                                + "). " + OF_APPLICATIONS));
     }
 
     static URI parse(String text) {

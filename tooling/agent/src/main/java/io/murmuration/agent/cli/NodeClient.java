@@ -416,7 +416,7 @@ final class NodeClient {
         return new CommandFailure(
                 ExitCode.UNREACHABLE,
                 "cannot reach a node at " + base + " (" + e.getMessage() + "): is it running? `murmuration node` "
-                        + "prints the address of its management endpoint",
+                        + "prints the address of its management endpoint. " + NodeAddress.OF_APPLICATIONS,
                 e);
     }
 }

@@ -54,6 +54,13 @@ final class NodeCommand implements Callable<Integer> {
     private @Nullable String cluster;
 
     @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            description = "Address of this machine for gossip, consensus and Akka's remoting, without a port (default: "
+                    + "127.0.0.1). --bind and --raft override it; --http and --etcd do not follow it.")
+    private @Nullable String host;
+
+    @Option(
             names = "--bind",
             paramLabel = "HOST:PORT",
             converter = ListenConverter.class,
@@ -179,7 +186,8 @@ final class NodeCommand implements Callable<Integer> {
                 insecure,
                 config,
                 keys,
-                consensusOptions());
+                consensusOptions(),
+                host);
         RunDirectory directory = RunDirectory.find(runDir, System.getenv());
         refuseNameInUse(directory);
         NodeProcess process = start(options, directory);
@@ -270,7 +278,11 @@ final class NodeCommand implements Callable<Integer> {
 
     /** Returns the option that stands for a setting in this message; empty if there is none. */
     private static String optionFor(String message) {
-        if (message.contains("murmuration.membership.bind.port")) {
+        if (message.startsWith("murmuration.host") && message.contains("murmuration.insecure")) {
+            return " (here: --keys FILE or --insecure)";
+        } else if (message.startsWith("murmuration.host")) {
+            return message.contains("advertise") ? " (here: --host or --advertise)" : " (here: --host HOST)";
+        } else if (message.contains("murmuration.membership.bind.port")) {
             return " (here: --bind HOST:PORT)";
         } else if (message.contains("murmuration.management.bind.")) {
             return " (here: --http HOST:PORT)";

@@ -3,6 +3,7 @@ package io.murmuration.agent.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.management.internal.node.HostPort;
+import io.murmuration.membership.HostSettings;
 import io.murmuration.membership.SecuritySettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param insecure whether unencrypted connections from other machines are allowed
  * @param keys the keys of the node; null if nothing is encrypted
  * @param consensusOptions the options of its part in consensus
+ * @param host for gossip, the store and Akka's remoting, where nothing else names one
  */
 public record NodeOptions(
         @Nullable String name,
@@ -32,8 +34,10 @@ public record NodeOptions(
         boolean insecure,
         @Nullable Path file,
         @Nullable Path keys,
-        ConsensusOptions consensusOptions) {
+        ConsensusOptions consensusOptions,
+        @Nullable String host) {
 
+    private static final String HOST = "murmuration.host";
     private static final String ROOT = "murmuration.membership.";
     private static final String CONSENSUS = "murmuration.consensus.";
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::");
@@ -41,6 +45,36 @@ public record NodeOptions(
 
     public NodeOptions {
         seeds = List.copyOf(seeds);
+    }
+
+    /** Creates the options of a node without {@code --host}. */
+    public NodeOptions(
+            @Nullable String name,
+            @Nullable String cluster,
+            @Nullable HostPort bind,
+            @Nullable HostPort advertise,
+            List<String> seeds,
+            Map<String, String> tags,
+            @Nullable String profile,
+            @Nullable String transport,
+            boolean insecure,
+            @Nullable Path file,
+            @Nullable Path keys,
+            ConsensusOptions consensusOptions) {
+        this(
+                name,
+                cluster,
+                bind,
+                advertise,
+                seeds,
+                tags,
+                profile,
+                transport,
+                insecure,
+                file,
+                keys,
+                consensusOptions,
+                null);
     }
 
     /** Creates the options of a node without keys. */
@@ -86,7 +120,11 @@ public record NodeOptions(
         if (!seeds.isEmpty()) {
             put(settings, "seeds", seeds);
         }
+        if (host != null) {
+            settings.put(HOST, host);
+        }
         if (insecure) {
+            settings.put("murmuration.insecure", true);
             put(settings, "insecure", true);
             settings.put("murmuration.consensus.insecure", true);
             settings.put("murmuration.management.insecure", true);
@@ -104,15 +142,17 @@ public record NodeOptions(
         Config known =
                 given.withFallback(ConfigFactory.defaultReferenceUnresolved()).resolve();
         Config told = SecuritySettings.complete(known);
-        boolean secured = told != known;
-        return given.withFallback(arteryHosts(secured ? told : given))
-                .withFallback(secured ? consensusHosts(known) : ConfigFactory.empty())
+        boolean secured = SecuritySettings.from(known).keys() != null;
+        boolean hasHost = !known.getString(HOST).isEmpty();
+        Config all = given.withFallback(hasHost ? ConfigFactory.empty() : arteryHosts(secured ? told : given))
+                .withFallback(secured && !hasHost ? consensusHosts(known) : ConfigFactory.empty())
                 .withFallback(secured ? ConfigFactory.parseResources(ARTERY_TLS) : ConfigFactory.empty())
                 .withFallback(ConsensusOptions.smallInMemory(given))
                 .withFallback(defaults)
                 .withFallback(ConfigFactory.parseResources("io/murmuration/agent/node.conf"))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve();
+        return HostSettings.withRemoting(all);
     }
 
     private Config withTags(Config options) {

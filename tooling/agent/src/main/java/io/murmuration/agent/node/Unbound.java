@@ -10,11 +10,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Returns errors for addresses that cannot be bound, with their setting and the cause. */
 final class Unbound {
 
+    private static final String COMMON_HOST = "murmuration.host";
     private static final String HOST = "murmuration.membership.bind.host";
     private static final String ARTERY = "akka.remote.artery.";
 
@@ -33,9 +35,10 @@ final class Unbound {
     static IOException remoting(Config config, RuntimeException failure) {
         String bind = config.getString(ARTERY + "bind.hostname");
         String host = bind.isEmpty() ? config.getString(ARTERY + "canonical.hostname") : bind;
-        String setting = host.equals(config.getString(HOST))
-                ? HOST
-                : ARTERY + (bind.isEmpty() ? "canonical.hostname" : "bind.hostname");
+        String setting = Stream.of(COMMON_HOST, HOST)
+                .filter(key -> config.getString(key).equals(host.replaceAll("[\\[\\]]", "")))
+                .findFirst()
+                .orElse(ARTERY + (bind.isEmpty() ? "canonical.hostname" : "bind.hostname"));
         try {
             InetAddress address = resolve(setting, host);
             if (!isHere(address)) {
@@ -60,7 +63,9 @@ final class Unbound {
     /** Returns the keys of this node if they have named this host, and no setting has. */
     private static @Nullable Keys keysFor(Config config, String host) {
         LiveKeys live = SecuritySettings.from(config).keys();
-        if (live == null || config.getString(HOST).equals(host)) {
+        if (live == null
+                || config.getString(HOST).equals(host)
+                || !config.getString(COMMON_HOST).isEmpty()) {
             return null;
         }
         return SecuritySettings.complete(config).getString(HOST).equals(host)

@@ -3,6 +3,7 @@ package io.murmuration.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.security.key.Certificates;
+import io.murmuration.security.key.KeyText;
 import io.murmuration.security.key.Keys;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -401,5 +402,36 @@ class KeysCommandTest {
         assertThat(misused("a=127.0.0.1", "--days", "0")).contains("choose 1 to 3650");
         assertThat(run(ExitCode.USAGE, "my shop", "a=127.0.0.1")).contains("cluster 'my shop' cannot be named");
         assertThat(run(ExitCode.USAGE, "a=127.0.0.1")).contains("the cluster's name is missing");
+    }
+
+    @Test
+    void aSharedFileNamesNoNodeAndHasNoKeyOfTheCa(@TempDir Path other) throws IOException {
+        assertThat(done("fleet", "--shared", "--out", other.toString())).contains("shared.keys  give it to all nodes");
+
+        String text = Files.readString(other.resolve("shared.keys"));
+        Keys shared = Keys.parse(text);
+        assertThat(shared.subject()).hasToString("any node of cluster fleet");
+        assertThat(shared.address()).isEmpty();
+        assertThat(shared.seeds()).isEmpty();
+        assertThat(shared.voters()).isZero();
+        assertThat(text).containsOnlyOnce("BEGIN PRIVATE KEY");
+        assertThat(shared.privateKey()).isNotEqualTo(new KeyText(Files.readString(other.resolve("ca.keys"))).key());
+        assertThat(other.resolve("admin.keys")).exists();
+    }
+
+    @Test
+    void aSharedFileIsRenewedLikeThatOfANodeButCannotBeRevoked() throws IOException {
+        done("shop", "--shared", "--ca", ca);
+        assertThat(refused("shop", "--shared", "--ca", ca)).contains("give --replace");
+        assertThat(misused(with(NODES, "--ca", ca, "--replace", "--revoke", "shared")))
+                .contains("cannot be revoked");
+        assertThat(misused("shared=10.0.0.9", "--ca", ca, "--replace")).contains("has the keys of all nodes");
+        assertThat(misused("shared=10.0.0.9", "--shared", "--ca", ca, "--replace"))
+                .contains("would have the same file");
+
+        assertThat(done("shop", with(NODES, "--ca", ca, "--replace", "--new-gossip-key")))
+                .contains("shared got no new file", "murmuration keys shop --shared --ca " + ca + " --replace");
+        assertThat(done("shop", "--shared", "--ca", ca, "--replace")).contains("copy it to each node");
+        assertThat(keys("shared").gossipKeys()).isEqualTo(keys("alpha").gossipKeys());
     }
 }

@@ -136,4 +136,10 @@ class NodeAddressTest {
                 .withMessageContaining("--http")
                 .satisfies(failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.USAGE));
     }
+
+    @Test
+    void aNodeThatIsNotFoundMayLackTheModuleForManagement() {
+        fails(ExitCode.UNREACHABLE, "module murmuration-management", List.of(), "a");
+        fails(ExitCode.UNREACHABLE, "module murmuration-management", List.of(ALPHA), "a");
+    }
 }

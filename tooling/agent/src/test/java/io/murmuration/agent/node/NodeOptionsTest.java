@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.CoordinationSettings;
+import io.murmuration.management.ManagementSettings;
 import io.murmuration.management.internal.node.HostPort;
+import io.murmuration.membership.MembershipSettings;
 import io.murmuration.security.PrivateFiles;
 import io.murmuration.security.issue.Authority;
 import java.io.IOException;
@@ -161,5 +165,54 @@ class NodeOptionsTest {
         assertThat(HostPort.parse("[::1]:0")).isEqualTo(new HostPort("::1", 0)).hasToString("[::1]:0");
         assertThat(HostPort.parse("h:10")).isEqualTo(new HostPort("h", 10));
         assertThatThrownBy(() -> HostPort.parse("h")).hasMessageContaining("'h'");
+    }
+
+    private static Config atHost(@Nullable HostPort bind, @Nullable Path keys) {
+        ConsensusOptions memory = new ConsensusOptions(null, true, 1, null, List.of());
+        return new NodeOptions(
+                        null,
+                        null,
+                        bind,
+                        null,
+                        List.of(),
+                        Map.of(),
+                        null,
+                        null,
+                        keys == null,
+                        null,
+                        keys,
+                        memory,
+                        "192.0.2.1")
+                .config();
+    }
+
+    @Test
+    void theHostIsForGossipTheStoreAndRemotingButNotForHttp() throws IOException {
+        Path keys = folder.resolve("alpha.keys");
+        PrivateFiles.create(keys);
+        Instant now = Instant.now();
+        Files.writeString(keys, Authority.create("shop", now).node("alpha", "10.0.0.1:7100", Duration.ofDays(1), now));
+
+        for (Config config : List.of(atHost(null, null), atHost(null, keys))) {
+            assertThat(MembershipSettings.from(config).network().bindHost()).isEqualTo("192.0.2.1");
+            assertThat(CoordinationSettings.from(config).network().binding().bindHost())
+                    .isEqualTo("192.0.2.1");
+            assertThat(config.getString("akka.remote.artery.canonical.hostname"))
+                    .isEqualTo("192.0.2.1");
+            assertThat(ManagementSettings.from(config).bindHost()).isEqualTo("127.0.0.1");
+        }
+        assertThat(atHost(null, keys).getString("akka.remote.artery.transport")).isEqualTo("tls-tcp");
+        assertThat(MembershipSettings.from(atHost(HostPort.parse("127.0.0.1:7100"), null))
+                        .network()
+                        .bindHost())
+                .isEqualTo("127.0.0.1");
+    }
+
+    @Test
+    void theHttpEndpointDoesNotFollowTheCommonInsecure() {
+        Config config = ConfigFactory.load(
+                ConfigFactory.parseString("murmuration { insecure = on, management.bind.host = a.example }"));
+
+        assertThatThrownBy(() -> ManagementSettings.from(config)).hasMessageContaining("reachable from other machines");
     }
 }

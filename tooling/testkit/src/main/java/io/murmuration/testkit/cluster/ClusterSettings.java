@@ -64,6 +64,7 @@ public record ClusterSettings(int nodes, long seed, String config) {
                 "murmuration.consensus.replica-dispatcher.executor = " + ON_CLUSTER_THREAD,
                 "murmuration.consensus.client-dispatcher.executor = " + ON_CLUSTER_THREAD,
                 "murmuration.consensus.storage = memory",
+                "murmuration.host = \"\"",
                 "murmuration.membership.transport = udp",
                 "murmuration.membership.cluster-name = " + Cluster.NAME,
                 "murmuration.membership.name = " + Node.name(node),
