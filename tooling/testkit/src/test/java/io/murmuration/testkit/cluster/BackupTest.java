@@ -10,7 +10,11 @@ import io.murmuration.consensus.Held;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.log.LogRefusedException;
+import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import java.io.ByteArrayInputStream;
@@ -18,6 +22,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BackupTest {
@@ -86,6 +91,45 @@ class BackupTest {
             cluster.node(1).coordination().run(Memo.REPLICATED);
             assertThat(cluster.await(
                             cluster.node(3).coordination().ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void threeFoundersContinueFromOneBackupWithItsGroups() throws IOException {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Coordination before = cluster.leader().coordination();
+            cluster.nodes().forEach(node -> node.coordination().run(Memo.REPLICATED));
+            cluster.await(before.ask(Memo.REPLICATED).apply("kept"));
+            cluster.await(before.kv().put("a", "saved"));
+            cluster.time().advance(Duration.ofSeconds(5));
+            byte[] file = save(cluster, cluster.leader());
+            List<ReplicaAddress> founders = cluster.await(before.admin().status()).replicas().stream()
+                    .map(each -> each.address())
+                    .map(each -> new ReplicaAddress(each.replica() ^ 1, each.node(), each.endpoint()))
+                    .toList();
+            long micros = 1_798_286_400_000_000L;
+            TransientFounding founding =
+                    new TransientFounding(77, founders, micros, () -> new ByteArrayInputStream(file), true);
+            Acceptance acceptance = new Acceptance(cluster.node(1).name(), 77, founders);
+
+            cluster.nodes().forEach(cluster.faults()::crash);
+            for (Node node : cluster.nodes()) {
+                MemoryDirectory disk = new MemoryDirectory(node.name());
+                try (NodeDirectory directory = disk.open()) {
+                    directory.storeAcceptance(acceptance);
+                    founding.found(
+                            directory, LogSettings.DEFAULT, acceptance.replicaOf(node.name()), node.number() == 2);
+                }
+                cluster.replaceDisk(node, disk);
+            }
+            cluster.faults().restart(cluster.node(1), cluster.node(2), cluster.node(3));
+
+            cluster.nodes().forEach(node -> node.coordination().run(Memo.REPLICATED));
+            Coordination after = cluster.node(3).coordination();
+            assertThat(cluster.await(after.kv().get("a")).orElseThrow().value()).isEqualTo(Bytes.of("saved"));
+            assertThat(cluster.await(after.idGenerator("new").next())).isEqualTo(micros + 1);
+            assertThat(cluster.await(after.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
                     .isEqualTo("kept");
         }
     }
