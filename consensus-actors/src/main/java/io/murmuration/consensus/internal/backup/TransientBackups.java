@@ -87,6 +87,7 @@ public final class TransientBackups implements BackupPlace {
             try {
                 Files.write(first, new byte[1], StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
                 Files.move(first, second, StandardCopyOption.ATOMIC_MOVE);
+                // The folder is not synced: the file is deleted at once.
             } finally {
                 Files.deleteIfExists(first);
                 Files.deleteIfExists(second);
@@ -264,7 +265,7 @@ public final class TransientBackups implements BackupPlace {
 
     private record Leftover(String name, Instant changed) {}
 
-    /** Deletes what writers left when they crashed. Those that still write have the newest files. */
+    /** Deletes what crashed writers left. Those that still write have the newest files. */
     private void deleteLeftovers() {
         try {
             Set<String> there = list();

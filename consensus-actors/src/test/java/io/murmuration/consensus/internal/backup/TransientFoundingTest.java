@@ -50,7 +50,7 @@ class TransientFoundingTest {
         return new ReplicaAddress(id, "n" + id, "n" + id + ":7200");
     }
 
-    /** Returns a backup of an earlier release, with one key in the store and in the group "memo". */
+    /** Returns a backup of an earlier release, with one key in the store and in a group. */
     private static byte[] backup() throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         List<FrozenGroup> groups = List.of(
