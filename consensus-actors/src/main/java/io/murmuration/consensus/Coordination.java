@@ -236,13 +236,36 @@ public final class Coordination implements Extension {
 
     /** Ends what runs on this node, within the time that Akka gives to a phase of the shutdown. */
     private CompletionStage<Done> stopCode() {
-        Duration phase = timeOfPhase();
-        Duration wanted = settings.shutdown().timeout();
-        Duration all = phase.compareTo(wanted) < 0 ? phase : wanted;
+        Duration all = timeToStop();
         Duration undisturbed = all.multipliedBy(3).dividedBy(4);
         // The rest is for workers that stop, and for the next leaders.
         Workers.Limits limits = new Workers.Limits(undisturbed, undisturbed.plus(all.dividedBy(10)));
-        return workers.stop(limits, LEAVING).thenCompose(done -> workers.close(limits));
+        beginToLeave();
+        return workers.stop(limits, LEAVING)
+                .thenCompose(done -> workers.close(limits))
+                .thenCompose(done -> {
+                    CompletableFuture<Boolean> last = new CompletableFuture<>();
+                    node.tell(new CoordinationActor.AwaitRelief(last));
+                    return untilTerminated(last).exceptionally(ended -> false);
+                })
+                // A final backup may take longer than Akka gives to the later phases.
+                .thenCompose(last -> last ? handOver() : CompletableFuture.completedStage(Done.getInstance()));
+    }
+
+    /**
+     * Tells the leader that this node stops, so that another one takes its place as a voter while
+     * its workers end. The shutdown does the same.
+     */
+    @InternalApi
+    public void beginToLeave() {
+        // The rest is for the removal of the replica, or for a final backup.
+        node.tell(new CoordinationActor.Leave(timeToStop().multipliedBy(4).dividedBy(5)));
+    }
+
+    private Duration timeToStop() {
+        Duration phase = timeOfPhase();
+        Duration wanted = settings.shutdown().timeout();
+        return phase.compareTo(wanted) < 0 ? phase : wanted;
     }
 
     /**
@@ -274,7 +297,11 @@ public final class Coordination implements Extension {
     private synchronized CompletionStage<Done> handOver() {
         CompletionStage<Done> running = handedOver;
         if (running == null) {
-            running = AskPattern.ask(node, CoordinationActor.Stop::new, STOPPING, system.scheduler());
+            running = AskPattern.ask(
+                    node,
+                    CoordinationActor.Stop::new,
+                    STOPPING.plus(settings.shutdown().timeout()),
+                    system.scheduler());
             handedOver = running;
         }
         return running;
@@ -769,7 +796,8 @@ public final class Coordination implements Extension {
      * not return. If needed, other replicas first become voters or leader, so that each group keeps
      * its majority. Afterwards this node is only a client.
      *
-     * <p>A node that only leaves stays a voter. If too many of them leave, no majority is left.
+     * <p>A node that only leaves stays a voter, unless it is transient or a learner can take its
+     * place. If too many of them leave, no majority is left.
      *
      * @param patience how long to try
      * @return completed when the replicas are removed, or at once if there is no other node; fails

@@ -3,6 +3,7 @@ package io.murmuration.consensus;
 import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.autopilot.Goal;
 import io.murmuration.consensus.client.ClientSettings;
 import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.group.GroupSettings;
@@ -59,6 +60,7 @@ public record CoordinationSettings(
             "expect",
             "initial-members",
             "storage",
+            "transient",
             "data-dir",
             "transport",
             "bind.host",
@@ -128,9 +130,15 @@ public record CoordinationSettings(
      * Where a node keeps its identity and logs.
      *
      * @param memory whether they are lost when the process ends
-     * @param dataDir the directory, empty if {@code memory}
+     * @param dataDir the directory; empty if {@code memory}, or if a transient node makes its own
+     * @param isTransient whether the node never comes back after it has stopped
      */
-    public record Storage(boolean memory, String dataDir) {
+    public record Storage(boolean memory, String dataDir, boolean isTransient) {
+
+        /** The storage of a node that is expected back. */
+        public Storage(boolean memory, String dataDir) {
+            this(memory, dataDir, false);
+        }
 
         @InternalApi
         public Path path() {
@@ -267,7 +275,27 @@ public record CoordinationSettings(
 
     /** Returns the wanted number of voters of the store's group. */
     public int wantedVoters() {
-        return autopilot.voters() == 0 ? founders.expect() : autopilot.voters();
+        int usual = isTransient() ? Math.max(3, founders.expect()) : founders.expect();
+        return autopilot.voters() == 0 ? usual : autopilot.voters();
+    }
+
+    /** Returns whether this node may hold a replica, and never comes back after it has stopped. */
+    public boolean isTransient() {
+        return role == Role.VOTER && storage.isTransient();
+    }
+
+    /** Returns the goal of the autopilot. */
+    @InternalApi
+    public Goal goal() {
+        return new Goal(
+                Math.max(1, wantedVoters()), autopilot.absence().toNanos(), isTransient(), founders.initialMembers());
+    }
+
+    /** Returns the time between two scheduled backups; 0 if there are none. */
+    public Duration backupInterval() {
+        boolean usual =
+                isTransient() && backups.every().isZero() && !backups.dir().isEmpty();
+        return usual ? Duration.ofMinutes(1) : backups.every();
     }
 
     /** Returns the wanted number of voters of an application's group. */
@@ -434,14 +462,22 @@ public record CoordinationSettings(
      */
     public CoordinationSettings {
         require(
-                role == Role.CLIENT || storage.memory() || !storage.dataDir().isEmpty(),
+                role == Role.CLIENT
+                        || storage.memory()
+                        || storage.isTransient()
+                        || !storage.dataDir().isEmpty(),
                 "data-dir is empty: name a directory for this node alone, or set storage = memory for development,"
-                        + " or role = client if this node does not vote");
+                        + " or role = client if this node does not vote, or transient = on if it never comes back");
+        require(
+                role == Role.CLIENT
+                        || !storage.isTransient()
+                        || founders.initialMembers().isEmpty(),
+                "initial-members must be empty, because transient = on: transient nodes have no lasting names");
         require(
                 contacts.addresses().isEmpty() || (role == Role.CLIENT && !network.artery()),
                 "client.addresses is only for a node with role = client and transport = sockets");
         require(
-                role == Role.CLIENT || founders.expect() + autopilot.voters() > 0,
+                role == Role.CLIENT || storage.isTransient() || founders.expect() + autopilot.voters() > 0,
                 "autopilot.voters must be the number of voters, because expect = 0");
         require(
                 raft.heartbeatTicks() >= 1 && raft.electionTicks() > raft.heartbeatTicks(),
@@ -465,7 +501,7 @@ public record CoordinationSettings(
         return read.made(() -> new CoordinationSettings(
                 role(read),
                 new Founders(read.wholeNumber("expect"), read.texts("initial-members")),
-                new Storage(memory(read), read.text("data-dir")),
+                new Storage(memory(read), read.text("data-dir"), read.onOff("transient")),
                 network(read, secured),
                 raft(read),
                 new StoreLimits(read.bytes("store.quota"), read.bytes("store.history")),

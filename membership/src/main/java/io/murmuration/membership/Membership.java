@@ -20,6 +20,7 @@ import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
@@ -175,6 +176,30 @@ public final class Membership implements Extension {
      */
     public CompletionStage<Member> remove(String name) {
         return askWithStatus(replyTo -> new MembershipCommand.Remove(name, replyTo));
+    }
+
+    /**
+     * Looks the seeds up again. Where one is the address of a member that advertises a host name,
+     * the result has that name. Not completed while discovery fails, or after another call.
+     */
+    @InternalApi
+    public CompletionStage<List<Address>> lookUpSeeds() {
+        CompletableFuture<List<Address>> found = new CompletableFuture<>();
+        node.manager().<MembershipActor.Command>unsafeUpcast().tell(new MembershipActor.LookUpSeeds(found));
+        return found.thenCompose(seeds -> {
+            CompletionStage<List<Address>> named = CompletableFuture.completedStage(seeds);
+            for (Member member : view().live()) {
+                Address address = member.address();
+                named = named.thenCombine(
+                        settings.network().find(ContactPoints.of(List.of(address))),
+                        (all, resolved) -> resolved.contains(address)
+                                ? all
+                                : all.stream()
+                                        .map(seed -> resolved.stream().anyMatch(seed::isSameAs) ? address : seed)
+                                        .toList());
+            }
+            return named;
+        });
     }
 
     /** Returns the counters of this node. */

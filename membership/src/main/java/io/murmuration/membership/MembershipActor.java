@@ -45,6 +45,7 @@ import io.murmuration.membership.wire.PacketCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -73,6 +74,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                     FromTransport,
                     Found,
                     FoundLater,
+                    LookUpSeeds,
                     Counted,
                     Wake {}
 
@@ -98,6 +100,9 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     /** The result of discovery. */
     record Found(@Nullable List<Address> seeds, @Nullable Throwable failure) implements Command {}
+
+    /** See {@link Membership#lookUpSeeds}. */
+    record LookUpSeeds(CompletableFuture<List<Address>> found) implements Command {}
 
     /** The seeds of a join that came after another, such as that of {@code Coordination.start}. */
     record FoundLater(List<Address> seeds) implements Command {}
@@ -173,6 +178,10 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
 
     private @Nullable JoinReply outcome;
     private boolean discovering;
+
+    /** Completed by the next look-up; null if nobody waits for one. */
+    private @Nullable CompletableFuture<List<Address>> wantedSeeds;
+
     private Duration pauseAlone = FIRST_PAUSE_ALONE;
     private boolean viewReplaced;
     private long nowNanos;
@@ -207,6 +216,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
                 .onMessage(FollowSubjects.class, this::onFollowSubjects)
                 .onMessage(ConnectionBroken.class, this::onConnectionBroken)
                 .onMessage(Found.class, this::onFound)
+                .onMessage(LookUpSeeds.class, this::onLookUpSeeds)
                 .onMessage(FoundLater.class, this::onFoundLater)
                 .onMessage(Join.class, join -> onJoin(null, join.replyTo()))
                 .onMessage(JoinSeeds.class, join -> onJoin(join.seeds(), join.replyTo()))
@@ -402,6 +412,26 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         return this;
     }
 
+    /** A request takes the place of an earlier one, which then gets no answer. */
+    private Behavior<Command> onLookUpSeeds(LookUpSeeds lookUp) {
+        boolean underWay = wantedSeeds != null || seeds == null;
+        wantedSeeds = lookUp.found();
+        if (underWay) {
+            return this;
+        } else if (discovering) {
+            return onDiscover();
+        }
+        answerLookUp();
+        return this;
+    }
+
+    private void answerLookUp() {
+        if (wantedSeeds != null) {
+            wantedSeeds.complete(allSeeds());
+            wantedSeeds = null;
+        }
+    }
+
     private void lookUp(ContactPoints contacts) {
         getContext().pipeToSelf(settings.network().find(contacts), Found::new);
     }
@@ -428,6 +458,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
     private Behavior<Command> useSeeds() {
         List<Address> all = allSeeds();
         log.seeds(all);
+        answerLookUp();
         parts.loopback().seeds(all);
         if (stage == Stage.BINDING) {
             startJoining();

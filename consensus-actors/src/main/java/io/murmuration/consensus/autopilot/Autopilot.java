@@ -4,6 +4,7 @@ import io.murmuration.consensus.autopilot.Step.HandOver;
 import io.murmuration.consensus.autopilot.Step.Reseat;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,11 @@ import org.jspecify.annotations.Nullable;
  * and has caught up. The conditions are checked in this order:
  *
  * <ol>
+ *   <li>The node of a voter leaves: a learner that has caught up replaces it. A transient voter is
+ *       removed, also if no other can take its place. A leader transfers its leadership first.
  *   <li>There are more voters than configured: one becomes a learner, or is removed if it has been
  *       absent for too long.
- *   <li>A voter has been absent for too long: a learner that has caught up replaces it in the same
+ *   <li>A voter has left, is gone or was absent for too long: a learner that has caught up replaces it in the same
  *       change, so that the number of voters neither drops nor becomes even.
  *   <li>The node of a voter may no longer vote: a learner replaces it, and it becomes a learner. A
  *       leader transfers its leadership first.
@@ -24,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  *       caught up that the number of voters does not stay even.
  *   <li>The loss of one zone would leave no majority: a learner in another zone replaces a voter in
  *       that zone.
- *   <li>A learner has been absent for too long: it is removed.
+ *   <li>A learner has been absent for too long, or is transient and leaves: it is removed.
  * </ol>
  *
- * <p>If fewer members may vote than voters are configured, the number of voters does not change.
+ * <p>If fewer members may vote than voters are configured, only transient voters grow in number.
  * While no replica joins or leaves, the steps come to an end.
  */
 public final class Autopilot {
@@ -53,7 +56,7 @@ public final class Autopilot {
         for (ReplicaInfo learner : learners) {
             // The leader replaces a node's former replica by its new one without the autopilot.
             boolean voted = voters.stream().anyMatch(each -> each.node().equals(learner.node()));
-            if (learner.mayVote() && learner.caughtUp() && !voted) {
+            if (learner.mayVote() && learner.caughtUp() && learner.stays() && !voted) {
                 spares.add(learner);
             }
         }
@@ -80,12 +83,16 @@ public final class Autopilot {
                     + (spareVoters == 0 ? "none" : spareVoters) + " may fail");
             step = step();
         }
-        String said = step == null ? String.join("; ", notes) : reason;
-        return new Decision(step, said, new HealthWarnings(groupView, goal, zones).list(step != null));
+        String said = step == null ? String.join("; ", new LinkedHashSet<>(notes)) : reason;
+        return new Decision(
+                step,
+                said,
+                groupView.isAnyLeaving() ? List.of() : new HealthWarnings(groupView, goal, zones).list(step != null));
     }
 
     private @Nullable Step step() {
-        Step step = shrink();
+        Step step = relieve();
+        step = step == null ? shrink() : step;
         step = step == null ? replaceAbsent() : step;
         step = step == null ? replaceUnwanted() : step;
         step = step == null ? grow() : step;
@@ -93,12 +100,67 @@ public final class Autopilot {
         return step == null ? forget() : step;
     }
 
+    /** The leader is last, so that its successor can be one of the new voters. */
+    private @Nullable Step relieve() {
+        List<ReplicaInfo> leaving = new ArrayList<>(voters);
+        leaving.removeIf(voter -> !voter.tenure().leaves() || voter.isAbsent());
+        leaving.sort(Comparator.comparing(voter -> voter.replica() == groupView.leader()));
+        // A voter that leaves still answers, so one that does not has the first claim to a spare.
+        Step step = leaving.isEmpty() ? null : replaceAbsent();
+        for (int i = 0; i < leaving.size() && step == null; i++) {
+            step = relieve(leaving.get(i));
+        }
+        return step;
+    }
+
+    private @Nullable Step relieve(ReplicaInfo voter) {
+        boolean leads = voter.replica() == groupView.leader();
+        ReplicaInfo spare = groupView.isSurplus(voter) && voters.size() > goal.voters() ? null : heir(voter);
+        if (spare != null && !leads && isSafe(leave(spare.replica(), voter))) {
+            return because(
+                    leave(spare.replica(), voter),
+                    spare.name() + " takes the place of " + voter.name() + ", which leaves");
+        }
+        boolean forGood = voter.tenure().isTransient()
+                && groupView.coming() == 0
+                && groupView.heirsOf(voter).isEmpty();
+        if (spare == null && !forGood && !groupView.isSurplus(voter)) {
+            notes.add(voter.name() + " leaves, and no learner can take its place yet");
+            return null;
+        }
+        ReplicaInfo successor = successor();
+        if (leads && successor != null) {
+            return because(
+                    new HandOver(successor.replica()),
+                    successor.name() + " becomes the leader: " + voter.name() + " leaves");
+        } else if (leads && spare != null && isSafe(new Reseat(spare.replica(), 0, 0))) {
+            return because(
+                    new Reseat(spare.replica(), 0, 0), spare.name() + " becomes a voter: " + voter.name() + " leaves");
+        } else if (!leads && isSafe(leave(0, voter))) {
+            String verb = voter.tenure().isTransient() ? " is removed" : " becomes a learner";
+            return because(leave(0, voter), voter.name() + verb + ": it leaves");
+        }
+        return forGood ? removeGone(voter) : null;
+    }
+
+    /** The voters that stay would have no majority beside one that is gone. */
+    private @Nullable Step removeGone(ReplicaInfo leaving) {
+        for (ReplicaInfo voter : voters) {
+            if (isGone(voter) && isSafe(leave(0, voter))) {
+                return because(
+                        leave(0, voter), voter.name() + " is removed: it is gone, and " + leaving.name() + " leaves");
+            }
+        }
+        return null;
+    }
+
     private @Nullable Step shrink() {
         if (voters.size() <= goal.voters()) {
             return null;
         }
-        Comparator<ReplicaInfo> leastMissed = Comparator.comparing(
-                        (ReplicaInfo replicaInfo) -> replicaInfo.mayVote() && !isGone(replicaInfo))
+        Comparator<ReplicaInfo> leastMissed = Comparator.comparing((ReplicaInfo replicaInfo) -> replicaInfo.mayVote()
+                        && !isGone(replicaInfo)
+                        && !replicaInfo.tenure().leaves())
                 .thenComparing(LONGEST_AWAY)
                 .thenComparing(ReplicaInfo::caughtUp)
                 .thenComparing(replicaInfo -> -zones.in(replicaInfo.zone()));
@@ -124,15 +186,22 @@ public final class Autopilot {
         for (ReplicaInfo voter : away) {
             String since = voter.name() + " has been away for " + Durations.text(voter.absentNanos());
             ReplicaInfo spare = bestSpare(voter);
-            if (!isGone(voter)) {
+            ReplicaInfo heir = voter.tenure().leaves() ? heir(voter) : null;
+            if (heir != null && isSafe(leave(heir.replica(), voter))) {
+                return because(
+                        leave(heir.replica(), voter),
+                        heir.name() + " takes the place of " + voter.name() + ", which has left");
+            } else if (!isGone(voter)) {
                 notes.add(since + ", and is replaced after " + Durations.text(goal.absenceNanos()));
             } else if (spare == null) {
                 notes.add(since + ", and no learner can take its place yet");
             } else if (isSafe(leave(spare.replica(), voter))) {
                 return because(
                         leave(spare.replica(), voter),
-                        spare.name() + " takes the place of " + voter.name() + ", which has been away for "
-                                + Durations.text(voter.absentNanos()));
+                        spare.name() + " takes the place of " + voter.name()
+                                + (voter.tenure().gone()
+                                        ? ", which is dead"
+                                        : ", which has been away for " + Durations.text(voter.absentNanos())));
             }
         }
         return null;
@@ -162,7 +231,7 @@ public final class Autopilot {
 
     private @Nullable ReplicaInfo successor() {
         for (ReplicaInfo voter : voters) {
-            if (voter.replica() != groupView.leader() && voter.caughtUp() && voter.mayVote()) {
+            if (voter.replica() != groupView.leader() && voter.caughtUp() && voter.mayVote() && voter.stays()) {
                 return voter;
             }
         }
@@ -171,7 +240,9 @@ public final class Autopilot {
 
     private @Nullable Step grow() {
         int next = voters.size() + 1;
-        if (next > goal.voters() || HealthWarnings.holders(groupView, goal) < goal.voters()) {
+        int holders = HealthWarnings.holders(groupView, goal);
+        int possible = holders >= goal.voters() ? goal.voters() : goal.isTransient() ? (holders - 1) | 1 : 0;
+        if (next > possible) {
             return null;
         }
         boolean staysOdd = next % 2 == 1 || next == goal.voters() || spares.size() > 1;
@@ -212,7 +283,10 @@ public final class Autopilot {
 
     private @Nullable Step forget() {
         for (ReplicaInfo learner : learners) {
-            if (isGone(learner)) {
+            if (learner.tenure().isTransient() && learner.tenure().leaves()) {
+                return because(
+                        new Reseat(0, 0, learner.replica()), learner.name() + ", a learner, is removed: it leaves");
+            } else if (isGone(learner)) {
                 return because(
                         new Reseat(0, 0, learner.replica()),
                         learner.name() + ", a learner, is removed: away for " + Durations.text(learner.absentNanos()));
@@ -226,9 +300,18 @@ public final class Autopilot {
      * voters after the change. Null if none has caught up.
      */
     private @Nullable ReplicaInfo bestSpare(@Nullable ReplicaInfo leaving) {
+        return best(spares, leaving);
+    }
+
+    /** Returns the same for a voter whose node stops in order. */
+    private @Nullable ReplicaInfo heir(ReplicaInfo leaving) {
+        return best(spares.stream().filter(spare -> spare.mayRelieve(leaving)).toList(), leaving);
+    }
+
+    private @Nullable ReplicaInfo best(List<ReplicaInfo> among, @Nullable ReplicaInfo leaving) {
         ReplicaInfo best = null;
         int least = Integer.MAX_VALUE;
-        for (ReplicaInfo spare : spares) {
+        for (ReplicaInfo spare : among) {
             boolean same = leaving != null && leaving.zone().equals(spare.zone());
             int there = zones.in(spare.zone()) - (same ? 1 : 0);
             if (there < least) {
@@ -240,15 +323,17 @@ public final class Autopilot {
     }
 
     private boolean isGone(ReplicaInfo replicaInfo) {
-        return replicaInfo.absentNanos() > goal.absenceNanos();
+        return replicaInfo.tenure().gone() || replicaInfo.absentNanos() > goal.absenceNanos();
     }
 
     /**
-     * Replaces a voter. It is removed if it has been absent for too long, otherwise it becomes a
+     * Replaces a voter. It is removed if it is gone or leaves for good, otherwise it becomes a
      * learner.
      */
     private Reseat leave(long promoted, ReplicaInfo voter) {
-        return isGone(voter) ? new Reseat(promoted, 0, voter.replica()) : new Reseat(promoted, voter.replica(), 0);
+        boolean forGood =
+                isGone(voter) || (voter.tenure().isTransient() && voter.tenure().leaves());
+        return forGood ? new Reseat(promoted, 0, voter.replica()) : new Reseat(promoted, voter.replica(), 0);
     }
 
     private boolean isSafe(Reseat step) {

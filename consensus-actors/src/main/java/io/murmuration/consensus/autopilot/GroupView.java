@@ -1,32 +1,38 @@
 package io.murmuration.consensus.autopilot;
 
+import io.murmuration.consensus.autopilot.ReplicaInfo.Tenure;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Kind;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicas of a group as seen by its leader.
  *
  * @param leader its replica id
  * @param replicaInfos sorted by node, then replica id
+ * @param coming transient nodes that stay and may vote, but have no replica in the group yet
+ * @param wanted the number of voters
  */
-public record GroupView(long leader, List<ReplicaInfo> replicaInfos) {
-
-    /** The tag of a member that names its failure zone: a rack, a data centre, a cloud zone. */
-    public static final String ZONE_TAG = "zone";
-
-    /** The tag of a member that says whether it may vote: {@code no} if not. */
-    public static final String VOTER_TAG = "voter";
+public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming, int wanted) {
 
     /** A replica has caught up if it is at most this many entries behind the commit index. */
     private static final long CAUGHT_UP_ENTRIES = 256;
 
     /** A shorter silence is not an absence: between two heartbeats a leader hears nothing. */
     private static final long RECENT_NANOS = 2_500_000_000L;
+
+    /** After this absence a transient replica is gone, if no member says that it has it. */
+    private static final long UNCLAIMED_NANOS = 10_000_000_000L;
 
     private static final Comparator<ReplicaInfo> ORDER =
             Comparator.comparing(ReplicaInfo::node).thenComparing(ReplicaInfo::replica, Long::compareUnsigned);
@@ -38,32 +44,59 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos) {
     }
 
     /**
-     * Combines the leader's status with the tags of the members, which include members that have
+     * Combines the leader's status with what the members publish, which include members that have
      * left. Only the leader decides which replicas are present.
      *
-     * @param leader replica id of the leader, which reported {@code replicas}
-     * @param commitIndex of the leader
+     * @param isStore false for an application's group, which a node leaves after that of the store
      */
     public static GroupView of(
-            long leader,
-            long commitIndex,
-            List<ReplicaStatus> replicas,
-            MembershipView view,
-            AbsenceTracker absenceTracker) {
+            GroupStatus status, MembershipView view, AbsenceTracker absenceTracker, Goal goal, boolean isStore) {
         List<ReplicaInfo> replicaInfos = new ArrayList<>();
-        for (ReplicaStatus replica : replicas) {
+        for (ReplicaStatus replica : status.replicas()) {
             long id = replica.address().replica();
-            String node = replica.address().node();
-            Optional<Member> member = view.member(node);
+            Member member = view.member(replica.address().node()).orElse(null);
+            boolean leads = id == status.leader();
+            long unheard = leads ? 0 : absenceTracker.absentNanos(id);
+            boolean ended = member != null && !member.isLive();
+            boolean absent = !leads
+                    && (unheard > RECENT_NANOS || (ended && (!replica.active() || member.state() == MemberState.LEFT)));
             boolean voter = !replica.role().equals("learner");
-            boolean mayVote = member.map(GroupView::mayVote).orElse(voter);
-            String zone = member.map(each -> tag(each, ZONE_TAG)).orElse("");
-            long unheard = id == leader ? 0 : absenceTracker.absentNanos(id);
-            long absent = unheard > RECENT_NANOS ? unheard : 0;
-            boolean caughtUp = absent == 0 && (id == leader || hasCaughtUp(replica, commitIndex, voter));
-            replicaInfos.add(new ReplicaInfo(id, node, zone, voter, mayVote, caughtUp, absent));
+            boolean fit = voter || (replica.active() && !ended);
+            replicaInfos.add(new ReplicaInfo(
+                    id,
+                    replica.address().node(),
+                    member == null ? "" : Fleet.zoneOf(member),
+                    voter,
+                    member == null ? voter : Fleet.mayVote(member),
+                    !absent && (leads || (fit && hasCaughtUp(replica, status.commitIndex(), voter))),
+                    absent ? Math.max(1, unheard) : 0,
+                    tenure(replica, member, absent ? Math.max(1, unheard) : 0, goal, isStore)));
         }
-        return new GroupView(leader, replicaInfos);
+        long coming = Fleet.of(view).instances().stream()
+                .filter(each -> each.isEligible() && each.isFor(status.clusterId()))
+                .filter(each ->
+                        replicaInfos.stream().noneMatch(info -> info.node().equals(each.name()) && !info.isAbsent()))
+                .count();
+        return new GroupView(status.leader(), replicaInfos, (int) coming, goal.voters());
+    }
+
+    private static Tenure tenure(
+            ReplicaStatus replica, @Nullable Member member, long absentNanos, Goal goal, boolean isStore) {
+        NodeAdvertisement said =
+                member == null ? null : NodeAdvertisement.of(member).orElse(null);
+        if (member == null || said == null) {
+            return new Tenure(false, goal.isTransient(), goal.isTransient() && absentNanos > UNCLAIMED_NANOS, false);
+        }
+        boolean leaves = member.state() == MemberState.LEFT
+                || said.stage() == Stage.OUT
+                || said.stage() == Stage.ENDED
+                || (isStore && said.stage() == Stage.LEAVING);
+        boolean unclaimed = said.replicaId() != replica.address().replica() && absentNanos > UNCLAIMED_NANOS;
+        return new Tenure(
+                leaves,
+                said.isTransient(),
+                said.isTransient() && absentNanos > 0 && (!member.isLive() || unclaimed || said.stage() == Stage.UNFIT),
+                said.kind() == Kind.NAMED || goal.named().contains(member.name()));
     }
 
     private static boolean hasCaughtUp(ReplicaStatus replica, long commitIndex, boolean voter) {
@@ -71,11 +104,36 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos) {
         return near && (voter || replica.state().equals("replicate"));
     }
 
-    private static boolean mayVote(Member member) {
-        return !tag(member, VOTER_TAG).equals("no");
+    /** Returns whether a replica that is present waits to be relieved. */
+    public boolean isAnyLeaving() {
+        return replicaInfos.stream().anyMatch(each -> each.tenure().leaves() && !each.isAbsent());
     }
 
-    private static String tag(Member member, String name) {
-        return member.tags().values().getOrDefault(name, "");
+    @Nullable
+    ReplicaInfo replica(long id) {
+        return replicaInfos.stream()
+                .filter(each -> each.replica() == id)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the learners that may take the place of a voter that leaves, the best first. */
+    List<ReplicaInfo> heirsOf(ReplicaInfo voter) {
+        return replicaInfos.stream()
+                .filter(each -> !each.voter() && each.mayVote() && each.stays() && each.mayRelieve(voter))
+                .sorted(Comparator.comparing(each -> !each.caughtUp()))
+                .toList();
+    }
+
+    /**
+     * Returns whether a voter that leaves needs no heir: there are too many voters, or it was the
+     * only one and its heir votes already.
+     */
+    boolean isSurplus(ReplicaInfo voter) {
+        List<ReplicaInfo> others = replicaInfos.stream()
+                .filter(each -> each.voter() && each.replica() != voter.replica())
+                .toList();
+        boolean relieved = others.stream().anyMatch(each -> each.stays() && each.caughtUp() && each.mayRelieve(voter));
+        return relieved && (others.size() >= wanted || (others.size() == 1 && wanted > 2));
     }
 }

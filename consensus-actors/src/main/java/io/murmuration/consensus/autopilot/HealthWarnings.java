@@ -35,7 +35,7 @@ final class HealthWarnings {
         for (ReplicaInfo replicaInfo : groupView.replicaInfos()) {
             boolean there =
                     replicaInfo.voter() ? replicaInfo.absentNanos() <= goal.absenceNanos() : !replicaInfo.isAbsent();
-            holders += replicaInfo.mayVote() && there ? 1 : 0;
+            holders += replicaInfo.mayVote() && there && !replicaInfo.tenure().gone() ? 1 : 0;
         }
         return holders;
     }

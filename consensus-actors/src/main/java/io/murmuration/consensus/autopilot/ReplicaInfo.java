@@ -11,13 +11,56 @@ package io.murmuration.consensus.autopilot;
  * @param absentNanos for how long the leader has not heard from it; 0 = it is present
  */
 public record ReplicaInfo(
-        long replica, String node, String zone, boolean voter, boolean mayVote, boolean caughtUp, long absentNanos) {
+        long replica,
+        String node,
+        String zone,
+        boolean voter,
+        boolean mayVote,
+        boolean caughtUp,
+        long absentNanos,
+        Tenure tenure) {
+
+    /**
+     * What membership says about the future of a replica.
+     *
+     * @param leaves whether its node stops in order, or has left
+     * @param isTransient whether its node never comes back after it has stopped
+     * @param gone whether it is transient, absent, and its node is dead or has left
+     * @param named whether {@code initial-members} names its node
+     */
+    public record Tenure(boolean leaves, boolean isTransient, boolean gone, boolean named) {
+
+        /** A node with a lasting directory that runs. */
+        public static final Tenure LASTING = new Tenure(false, false, false, false);
+    }
+
+    /** A replica of {@link Tenure#LASTING}. */
+    public ReplicaInfo(
+            long replica,
+            String node,
+            String zone,
+            boolean voter,
+            boolean mayVote,
+            boolean caughtUp,
+            long absentNanos) {
+        this(replica, node, zone, voter, mayVote, caughtUp, absentNanos, Tenure.LASTING);
+    }
 
     public ReplicaInfo {
         if (replica == 0 || absentNanos < 0 || (caughtUp && absentNanos > 0)) {
             throw new IllegalArgumentException("invalid replica info: replica " + Long.toHexString(replica)
                     + ", caught up " + caughtUp + ", absent for " + absentNanos + " ns");
         }
+    }
+
+    /** Returns whether it is present, and does not leave. */
+    boolean stays() {
+        return !isAbsent() && !tenure.leaves();
+    }
+
+    /** A voter of {@code initial-members} that leaves hands over only to another one of them. */
+    boolean mayRelieve(ReplicaInfo voter) {
+        return tenure.named() || !voter.tenure.named();
     }
 
     boolean isAbsent() {

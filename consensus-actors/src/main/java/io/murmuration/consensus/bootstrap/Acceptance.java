@@ -9,16 +9,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A proposal to bootstrap a cluster that a node has accepted. A node accepts only one in its life.
+ * A proposal to bootstrap a cluster that a node has accepted. Unless the node is transient, it
+ * accepts only one in its life.
  *
  * @param proposer name of the node that proposed it
  * @param clusterId of the new cluster, not 0
  * @param replicas the first voters, 1 to {@value #REPLICAS_MAX}, among them the proposer; no name
  *     and no id occurs twice
+ * @param origin null unless the cluster is transient
  */
-public record Acceptance(String proposer, long clusterId, List<ReplicaAddress> replicas) {
+public record Acceptance(
+        String proposer,
+        long clusterId,
+        List<ReplicaAddress> replicas,
+        @Nullable Origin origin) {
+
+    /**
+     * What a transient cluster begins with.
+     *
+     * @param startMicros the wall clock of the proposer, in microseconds since 1970
+     * @param backup the name of the file that it continues from; empty for an empty store
+     * @param isFinal whether the cluster of that backup acknowledged nothing after it
+     */
+    public record Origin(long startMicros, String backup, boolean isFinal) {
+
+        String text() {
+            return backup.isEmpty() ? "an empty store" : "the backup " + backup;
+        }
+    }
+
+    /** A proposal of a cluster that is not transient. */
+    public Acceptance(String proposer, long clusterId, List<ReplicaAddress> replicas) {
+        this(proposer, clusterId, replicas, null);
+    }
 
     /** The maximum number of voters that a cluster can start with. */
     public static final int REPLICAS_MAX = 99;
@@ -78,15 +104,16 @@ public record Acceptance(String proposer, long clusterId, List<ReplicaAddress> r
     /**
      * Encodes the proposal as stored on disk: version 1, all numbers big-endian. The feature levels
      * of the nodes are at the end, where earlier releases ignore them, unless all have the first
-     * level.
+     * level. The origin follows them.
      */
     public byte[] encode() {
         byte[] from = bytes(proposer);
-        boolean levels = replicas.stream().anyMatch(each -> each.level() != FeatureLevel.FIRST);
+        boolean levels = origin != null || replicas.stream().anyMatch(each -> each.level() != FeatureLevel.FIRST);
         int size = (levels ? 2 * replicas.size() : 0) + 1 + 8 + 2 + from.length + 2;
         for (ReplicaAddress replica : replicas) {
             size += 8 + 2 + bytes(replica.node()).length + 2 + bytes(replica.endpoint()).length;
         }
+        size += origin == null ? 0 : 8 + 1 + 2 + bytes(origin.backup()).length;
         ByteBuffer encoded = ByteBuffer.allocate(size);
         encoded.put((byte) VERSION).putLong(clusterId);
         encoded.putShort((short) from.length).put(from);
@@ -100,6 +127,13 @@ public record Acceptance(String proposer, long clusterId, List<ReplicaAddress> r
         }
         if (levels) {
             replicas.forEach(each -> encoded.putShort((short) each.level()));
+        }
+        if (origin != null) {
+            byte[] backup = bytes(origin.backup());
+            encoded.putLong(origin.startMicros())
+                    .putShort((short) backup.length)
+                    .put(backup);
+            encoded.put((byte) (origin.isFinal() ? 1 : 0));
         }
         return encoded.array();
     }
@@ -126,7 +160,9 @@ public record Acceptance(String proposer, long clusterId, List<ReplicaAddress> r
             if (encoded.hasRemaining()) {
                 replicas.replaceAll(each -> each.atLevel(encoded.getShort()));
             }
-            return new Acceptance(proposer, clusterId, replicas);
+            Origin origin =
+                    encoded.hasRemaining() ? new Origin(encoded.getLong(), text(encoded), encoded.get() != 0) : null;
+            return new Acceptance(proposer, clusterId, replicas, origin);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("stored acceptance is truncated", e);
         }

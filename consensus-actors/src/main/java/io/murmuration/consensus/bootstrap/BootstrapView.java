@@ -140,6 +140,9 @@ final class BootstrapView {
             if (nodeAdvertisement == null || !nodeAdvertisement.voter()) {
                 return settings.name() + " does not see " + name + ", which initial-members names, as a voter";
             }
+            if (nodeAdvertisement.isTransient()) {
+                return name + " is transient, " + settings.name() + " is not: use the same setting on all nodes";
+            }
             if (nodeAdvertisement.expects() != expects) {
                 return name + " expects " + voters(nodeAdvertisement.expects()) + ", " + settings.name() + " expects "
                         + expects + ": configure the same number on all nodes";

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code docs/bootstrap.md} has the numbered rules. Pure and single-threaded; times are
  * monotonic nanoseconds that may overflow.
  */
-public final class ClusterBootstrap {
+public final class ClusterBootstrap implements Bootstrap {
 
     /**
      * A member that publishes a {@link NodeAdvertisement}, this node or another one.
@@ -97,7 +97,7 @@ public final class ClusterBootstrap {
         }
     }
 
-    /** Starts. Must be called before any other method. */
+    @Override
     public void start(long nowNanos) {
         otherSinceNanos = nowNanos;
         effects.present(nodeAdvertisement());
@@ -118,21 +118,20 @@ public final class ClusterBootstrap {
         long replica = state == State.EMPTY || current == null ? replicaId : current.replicaOf(settings.name());
         int expects = phase == Phase.EMPTY && !mayFound ? 0 : settings.expects();
         return new NodeAdvertisement(
-                settings.endpoint(), cluster, replica, settings.voter(), expects, state, FeatureLevel.NEWEST);
+                        settings.endpoint(), cluster, replica, settings.voter(), expects, state, FeatureLevel.NEWEST)
+                .as(
+                        settings.initialMembers().isEmpty()
+                                ? NodeAdvertisement.Kind.LASTING
+                                : NodeAdvertisement.Kind.NAMED);
     }
 
-    /**
-     * Updates the visible members. Must not be called before this node has joined the others, if
-     * there are any.
-     *
-     * @param discoveredNodes all members with an advertisement, this node included or not
-     */
+    @Override
     public void view(List<DiscoveredNode> discoveredNodes, long nowNanos) {
         view = new BootstrapView(settings, discoveredNodes);
         evaluate(nowNanos);
     }
 
-    /** Must be called about every 100 ms. */
+    @Override
     public void tick(long nowNanos) {
         if (phase == Phase.ACCEPTED && nowNanos - sentNanos >= settings.retryNanos()) {
             resume(nowNanos);
@@ -142,7 +141,7 @@ public final class ClusterBootstrap {
         }
     }
 
-    /** Handles a message of another node. */
+    @Override
     public void receive(FoundingMessage message, long nowNanos) {
         if (message instanceof ProposeFounding propose) {
             onPropose(propose, nowNanos);
@@ -155,7 +154,7 @@ public final class ClusterBootstrap {
         }
     }
 
-    /** The requested acceptance is durable. */
+    @Override
     public void acceptanceStored(long nowNanos) {
         if (phase == Phase.STORING) {
             phase = Phase.ACCEPTED;
@@ -164,7 +163,7 @@ public final class ClusterBootstrap {
         }
     }
 
-    /** The data directory records durably to which cluster this node belongs. */
+    @Override
     public void initialised(long cluster, long replica) {
         clusterId = cluster;
         replicaId = replica;
@@ -260,9 +259,10 @@ public final class ClusterBootstrap {
             List<ReplicaAddress> replicas = new ArrayList<>();
             TreeSet<Long> drawn = new TreeSet<>();
             for (String voter : voters) {
-                replicas.add(new ReplicaAddress(draw(drawn), voter, view.endpointOf(voter), view.levelOf(voter)));
+                replicas.add(
+                        new ReplicaAddress(draw(random, drawn), voter, view.endpointOf(voter), view.levelOf(voter)));
             }
-            store(new Acceptance(settings.name(), draw(drawn), replicas));
+            store(new Acceptance(settings.name(), draw(random, drawn), replicas));
         }
     }
 
@@ -273,7 +273,7 @@ public final class ClusterBootstrap {
         } catch (IllegalArgumentException e) {
             return;
         }
-        if (proposed.replicaOf(settings.name()) == 0) {
+        if (proposed.replicaOf(settings.name()) == 0 || propose.origin() != null) {
             return;
         }
         Acceptance current = acceptance;
@@ -415,7 +415,7 @@ public final class ClusterBootstrap {
         return current.proposer().equals(settings.name());
     }
 
-    private long draw(Set<Long> drawn) {
+    static long draw(RandomGenerator random, Set<Long> drawn) {
         long id = random.nextLong();
         while (id == 0 || !drawn.add(id)) {
             id = random.nextLong();

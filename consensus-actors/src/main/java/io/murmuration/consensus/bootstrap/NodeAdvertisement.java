@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param state progress of its bootstrap
  * @param level highest feature level that it supports, see {@link FeatureLevel}
  * @param former the process that held the lock of its data directory until it crashed, 0 = none
+ * @param kind whether it comes back after it has stopped
+ * @param stage whether it stays
  */
 public record NodeAdvertisement(
         String endpoint,
@@ -28,7 +30,9 @@ public record NodeAdvertisement(
         int expects,
         State state,
         int level,
-        long former) {
+        long former,
+        Kind kind,
+        Stage stage) {
 
     /** The key in the endpoints of a member. */
     public static final String ENDPOINT = "raft";
@@ -37,7 +41,7 @@ public record NodeAdvertisement(
     public static final int ENDPOINT_BYTES_MAX = 72;
 
     /** Maximum size of the whole text in bytes. */
-    public static final int TEXT_BYTES_MAX = 120;
+    public static final int TEXT_BYTES_MAX = 124;
 
     /** Progress of a node's bootstrap. The letter is on the wire. */
     public enum State {
@@ -54,6 +58,41 @@ public record NodeAdvertisement(
         private final char letter;
 
         State(char letter) {
+            this.letter = letter;
+        }
+    }
+
+    /** Whether a node comes back after it has stopped. The letter is on the wire. */
+    public enum Kind {
+        /** It is expected back. */
+        LASTING(""),
+        /** It is expected back, and {@code initial-members} names it. */
+        NAMED("n"),
+        /** It never comes back. */
+        TRANSIENT("t");
+
+        private final String letter;
+
+        Kind(String letter) {
+            this.letter = letter;
+        }
+    }
+
+    /** Whether a node stays. The letter is on the wire. */
+    public enum Stage {
+        STAYING(""),
+        /** It is transient, and cannot hold a replica. */
+        UNFIT("u"),
+        /** It waits until its replica of the store is relieved. */
+        LEAVING("l"),
+        /** It has no part in the store any more, and leaves the groups of applications. */
+        OUT("o"),
+        /** It was the last voter, and its cluster never serves again. */
+        ENDED("x");
+
+        private final String letter;
+
+        Stage(String letter) {
             this.letter = letter;
         }
     }
@@ -82,12 +121,28 @@ public record NodeAdvertisement(
     /** Creates the advertisement of a node that has not replaced a crashed process. */
     public NodeAdvertisement(
             String endpoint, long clusterId, long replicaId, boolean voter, int expects, State state, int level) {
-        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0);
+        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0, Kind.LASTING, Stage.STAYING);
     }
 
     /** Returns a copy that names the former process. */
     public NodeAdvertisement after(long process) {
-        return new NodeAdvertisement(endpoint, clusterId, replicaId, voter, expects, state, level, process);
+        return new NodeAdvertisement(
+                endpoint, clusterId, replicaId, voter, expects, state, level, process, kind, stage);
+    }
+
+    /** Returns a copy of that kind. */
+    public NodeAdvertisement as(Kind other) {
+        return new NodeAdvertisement(
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, other, stage);
+    }
+
+    /** Returns a copy at that stage. */
+    public NodeAdvertisement at(Stage other) {
+        return new NodeAdvertisement(endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, other);
+    }
+
+    public boolean isTransient() {
+        return kind == Kind.TRANSIENT;
     }
 
     /**
@@ -95,7 +150,7 @@ public record NodeAdvertisement(
      * its id.
      */
     public NodeAdvertisement withoutReplica() {
-        return new NodeAdvertisement(endpoint, clusterId, 0, voter, expects, state, level);
+        return new NodeAdvertisement(endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage);
     }
 
     /** Returns the text as published, at most {@value #TEXT_BYTES_MAX} bytes. */
@@ -109,9 +164,13 @@ public record NodeAdvertisement(
                 Long.toHexString(clusterId),
                 Long.toHexString(replicaId),
                 endpoint);
-        String whole = first + ";" + level + ";" + Long.toHexString(former);
+        String letters = kind.letter + stage.letter;
+        String whole = first + ";" + level + ";" + Long.toHexString(former) + (letters.isEmpty() ? "" : ";" + letters);
         if (former != 0 && whole.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX) {
             return whole;
+        }
+        if (!letters.isEmpty()) {
+            return first + ";" + level + ";;" + letters;
         }
         return level == FeatureLevel.FIRST ? first : first + ";" + level;
     }
@@ -131,9 +190,18 @@ public record NodeAdvertisement(
      * @throws IllegalArgumentException if it is none, or not of format 1
      */
     public static NodeAdvertisement parse(String text) {
-        List<String> fields = List.of(text.split(";", 10));
+        List<String> fields = List.of(text.split(";", 11));
         if (fields.size() < 7 || !fields.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("'" + text + "' is not the presence of a node, format " + FORMAT);
+        }
+        String letters = fields.size() > 9 && fields.get(9).matches("[a-z]{1,4}") ? fields.get(9) : "";
+        Kind kind = Kind.LASTING;
+        for (Kind each : Kind.values()) {
+            kind = letters.contains(each.letter) ? each : kind;
+        }
+        Stage stage = Stage.STAYING;
+        for (Stage each : Stage.values()) {
+            stage = letters.contains(each.letter) ? each : stage;
         }
         for (State state : State.values()) {
             if (fields.get(1).equals(String.valueOf(state.letter))) {
@@ -147,7 +215,9 @@ public record NodeAdvertisement(
                         fields.size() < 8 ? FeatureLevel.FIRST : Integer.parseInt(fields.get(7)),
                         fields.size() > 8 && fields.get(8).matches("[0-9a-f]{1,16}")
                                 ? Long.parseUnsignedLong(fields.get(8), 16)
-                                : 0);
+                                : 0,
+                        kind,
+                        stage);
             }
         }
         throw new IllegalArgumentException("'" + text + "' has no state that this release knows");

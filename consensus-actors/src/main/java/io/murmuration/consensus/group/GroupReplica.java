@@ -7,6 +7,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.WatchService;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.StateMachine;
+import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.LogStore;
 import io.murmuration.consensus.raft.Raft;
@@ -510,6 +511,34 @@ public final class GroupReplica {
         }
         return new FrozenGroup(
                 settings.group(), state.index(), state.term(), state.machine().version(), state.freeze());
+    }
+
+    /**
+     * Stops without a failure: waiting requests and watches are told to ask another replica, and
+     * nothing more is applied or acknowledged.
+     */
+    public void close(String why) {
+        if (failure == null) {
+            failure = new StopReason(why, "");
+            stopped = true;
+            context.stop(why);
+            requestDispatcher.stop();
+        }
+    }
+
+    /**
+     * Returns the last state of the group, and closes this replica.
+     *
+     * @throws IllegalStateException if another replica votes, or there is no complete state
+     */
+    public FrozenGroup seal() {
+        Configuration now = raft().configuration();
+        if (now.isJoint() || now.voters().size() != 1 || !now.isVoter(raft().id())) {
+            throw new IllegalStateException("this replica is not the only voter of group " + settings.group());
+        }
+        FrozenGroup last = freeze();
+        close("it was the last voter, and its node stops");
+        return last;
     }
 
     /** Returns the status of the group as seen by this replica. */

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.log;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.log.LogRefusedException.Reason;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Every change is durable when the call returns. Existing files are never changed, only moved
- * aside as a whole. One owner; other threads may call {@link #logDisk}.
+ * aside as a whole, or deleted if the node is transient.
+ * One owner; other threads may call {@link #logDisk}.
  */
 public final class NodeDirectory implements AutoCloseable {
 
@@ -301,6 +303,54 @@ public final class NodeDirectory implements AutoCloseable {
             standing = new Standing.Empty(false);
         } catch (IOException e) {
             throw new LogException(place() + ": setting the files aside failed: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Deletes the identity, the acceptance and the logs of a transient node, which no cluster needs
+     * any more. All logs must be closed. The directory is as good as new then.
+     */
+    @InternalApi
+    public void discard() {
+        try {
+            if (place.has(NODE)) {
+                // The acceptance goes first: with it, a founder would begin again under its old id.
+                delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME));
+            }
+            for (String group : groups()) {
+                Disk log = logDisk(group);
+                delete(log, log.list());
+                place.removeEmpty(GROUPS + "/" + group);
+            }
+            delete(place.top(), List.of(JOINS_ONLY));
+            recorded = "";
+            standing = new Standing.Empty(true);
+        } catch (IOException e) {
+            throw new LogException(place() + ": deleting the files failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    private static void delete(Disk folder, List<String> names) throws IOException {
+        List<String> there = folder.list();
+        for (String name : names) {
+            if (there.contains(name)) {
+                folder.delete(name);
+                folder.syncDirectory();
+            }
+        }
+    }
+
+    /** Does what {@link #discard} does, and records that the node has known a cluster. */
+    @InternalApi
+    public void becomeClient() {
+        if (!standing.equals(new Standing.Empty(false))) {
+            discard();
+            try {
+                NodeFile.write(place.top(), JOINS_ONLY, new byte[0]);
+            } catch (IOException e) {
+                throw new LogException(place() + ": writing " + JOINS_ONLY + " failed: " + FileErrors.text(e), e);
+            }
+            standing = new Standing.Empty(false);
         }
     }
 

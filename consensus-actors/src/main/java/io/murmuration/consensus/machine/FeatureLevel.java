@@ -67,6 +67,9 @@ public final class FeatureLevel {
      */
     public static final int CLOCK_NUMBERS = 11;
 
+    /** A leader relieves replicas whose nodes advertise that they leave. */
+    public static final int HANDOVER = 11;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = CLOCK_NUMBERS;
 

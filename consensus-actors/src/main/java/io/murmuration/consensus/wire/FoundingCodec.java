@@ -1,5 +1,6 @@
 package io.murmuration.consensus.wire;
 
+import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.FoundingMessage.AcceptFounding;
 import io.murmuration.consensus.bootstrap.FoundingMessage.BeginFounding;
@@ -8,11 +9,13 @@ import io.murmuration.consensus.bootstrap.FoundingMessage.RefuseFounding;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes the messages of a bootstrap. */
 final class FoundingCodec {
 
     private static final int ADDRESS_BYTES_LEAST = 12;
+    private static final int ORIGIN_BYTES_LEAST = 11;
 
     private FoundingCodec() {}
 
@@ -34,7 +37,15 @@ final class FoundingCodec {
             for (ReplicaAddress address : propose.replicas()) {
                 ValueCodec.write(address, out);
             }
-            ValueCodec.writeLevels(propose.replicas(), out);
+            Acceptance.Origin origin = propose.origin();
+            if (origin == null) {
+                ValueCodec.writeLevels(propose.replicas(), out);
+            } else {
+                propose.replicas().forEach(each -> out.u2(each.level()));
+                out.i8(origin.startMicros());
+                out.text(origin.backup());
+                out.flag(origin.isFinal());
+            }
         } else if (message instanceof AcceptFounding accept) {
             out.i8(accept.clusterId());
         } else if (message instanceof RefuseFounding refuse) {
@@ -49,12 +60,17 @@ final class FoundingCodec {
         String from = in.text();
         long clusterId = in.i8();
         return switch (kind) {
-            case WireNumbers.PROPOSE_FOUNDING -> new ProposeFounding(from, clusterId, readAddresses(in));
+            case WireNumbers.PROPOSE_FOUNDING ->
+                new ProposeFounding(from, clusterId, readAddresses(in), readOrigin(in));
             case WireNumbers.ACCEPT_FOUNDING -> new AcceptFounding(from, clusterId);
             case WireNumbers.REFUSE_FOUNDING -> new RefuseFounding(from, clusterId, in.text());
             case WireNumbers.BEGIN_FOUNDING -> new BeginFounding(from, clusterId);
             default -> throw in.malformed("unknown kind of bootstrap message: " + kind);
         };
+    }
+
+    private static Acceptance.@Nullable Origin readOrigin(PacketReader in) {
+        return in.hasMore(ORIGIN_BYTES_LEAST) ? new Acceptance.Origin(in.i8(), in.text(), in.flag()) : null;
     }
 
     private static List<ReplicaAddress> readAddresses(PacketReader in) {

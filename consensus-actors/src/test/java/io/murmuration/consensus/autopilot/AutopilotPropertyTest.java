@@ -158,7 +158,8 @@ class AutopilotPropertyTest {
             List<ReplicaInfo> turned = new ArrayList<>(flock.groupView().replicaInfos());
             Collections.reverse(turned);
 
-            Decision other = Autopilot.decide(new GroupView(flock.groupView().leader(), turned), new Goal(5, ABSENCE));
+            Decision other =
+                    Autopilot.decide(new GroupView(flock.groupView().leader(), turned, 0, 5), new Goal(5, ABSENCE));
 
             assertThat(other).isEqualTo(flock.decide(5));
         }

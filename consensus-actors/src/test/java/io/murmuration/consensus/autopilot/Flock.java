@@ -89,11 +89,15 @@ final class Flock {
     }
 
     GroupView groupView() {
-        return new GroupView(leader, new ArrayList<>(replicaInfos.values()));
+        return groupView(3);
+    }
+
+    private GroupView groupView(int voters) {
+        return new GroupView(leader, new ArrayList<>(replicaInfos.values()), 0, voters);
     }
 
     Decision decide(int voters) {
-        return Autopilot.decide(groupView(), new Goal(voters, ABSENCE));
+        return Autopilot.decide(groupView(voters), new Goal(voters, ABSENCE));
     }
 
     List<String> voters() {

@@ -2,6 +2,7 @@ package io.murmuration.consensus.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.membership.member.Address;
@@ -37,7 +38,10 @@ class GroupViewTest {
     }
 
     private GroupView groupView() {
-        return GroupView.of(1, 1_000, replicas, new MembershipView(1, 1, "a", members, false), absenceTracker);
+        GroupStatus status =
+                new GroupStatus("store", 7, 1, "leader", 1, 1, 1_000, 1_000, 1, 1_000, 0, true, replicas, 1);
+        return GroupView.of(
+                status, new MembershipView(1, 1, "a", members, false), absenceTracker, new Goal(3, 0), true);
     }
 
     /** Advances time by this many seconds. */

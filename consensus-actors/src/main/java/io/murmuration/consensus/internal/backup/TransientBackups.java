@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * BackupNames} has the names of the files. Any number of nodes and threads may use the folder at
  * once. It needs no locks and no links, only a rename after which a file is whole. All calls block.
  *
- * <p>A backup is final while its mark exists. The mark is made before the backup gets its name, so
- * it never appears after a cluster was founded from the backup.
+ * <p>A backup is final while its mark exists. The last voter makes it before its process ends,
+ * and founders wait for that end, so it never appears after a cluster was founded from the backup.
  */
 public final class TransientBackups implements BackupPlace {
 
@@ -202,32 +202,20 @@ public final class TransientBackups implements BackupPlace {
         return written(there).stream().max(order(there)).map(BackupNames.Entry::taken);
     }
 
-    /** Writes a backup that is not final. */
-    @Override
-    public Path save(Backup backup) throws IOException {
-        return save(backup, false);
-    }
-
     /**
      * Writes a backup to a temporary file, reads it back, renames it, and deletes those with the
      * lowest revisions beyond the number to keep.
      *
-     * @param isFinal whether the cluster has acknowledged nothing that it lacks, and never will
      * @return its file
      */
-    public Path save(Backup backup, boolean isFinal) throws IOException {
+    @Override
+    public Path save(Backup backup) throws IOException {
         PrivateFiles.createFolder(folder);
         deleteLeftovers();
         Path temporary = folder.resolve(names.temporary());
         String name;
         try {
             name = names.of(BackupFolder.writeChecked(backup, temporary));
-            if (isFinal) {
-                try (FileChannel mark = FileChannel.open(
-                        folder.resolve(BackupNames.mark(name)), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                    mark.force(true);
-                }
-            }
             Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(temporary);
@@ -235,6 +223,15 @@ public final class TransientBackups implements BackupPlace {
         syncFolder();
         deleteSurplus(name);
         return folder.resolve(name);
+    }
+
+    /** Records that the cluster has acknowledged nothing that this backup lacks, and never will. */
+    public void markFinal(Path saved) throws IOException {
+        Path mark = folder.resolve(BackupNames.mark(String.valueOf(saved.getFileName())));
+        try (FileChannel channel = FileChannel.open(mark, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+        syncFolder();
     }
 
     private void deleteSurplus(String saved) {

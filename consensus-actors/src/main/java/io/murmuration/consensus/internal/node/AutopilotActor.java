@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.consensus.CoordinationEvent;
-import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.autopilot.AbsenceTracker;
@@ -18,6 +17,7 @@ import io.murmuration.consensus.autopilot.Decision;
 import io.murmuration.consensus.autopilot.Goal;
 import io.murmuration.consensus.autopilot.GroupView;
 import io.murmuration.consensus.autopilot.Step;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
@@ -26,7 +26,6 @@ import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.raft.Role;
 import io.murmuration.membership.Membership;
-import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the voters of the store's group. Every node tracks which replicas are absent. On the
+ * Manages the voters of the store's group, or of another group on transient nodes. Every node tracks which replicas are absent. On the
  * leader's node, this actor also lets {@link Autopilot} choose the next step, runs it and reports
  * it. There is one step at a time. Contains no rules of its own.
  */
@@ -63,18 +62,23 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
     record Stepped(String step, @Nullable Throwable failure) implements Command {}
 
     enum Wake implements Command {
-        TICK
+        TICK,
+        /** The members have changed. */
+        MEMBERS,
+        LOOK
     }
 
     /**
      * Dependencies of the actor.
      *
+     * @param store has the key that pauses the autopilot
      * @param self address of the store's replica on this node
      * @param replica its actor, with which this one stops
      * @param events receives steps and warnings, on the actor's thread
      */
     record Parts(
-            CoordinationSettings settings,
+            Goal goal,
+            GroupClient store,
             GroupClient groupClient,
             long clusterId,
             ReplicaAddress self,
@@ -85,6 +89,11 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
+    private static final Duration SOON = Duration.ofMillis(20);
+
+    /** A step is refused while the one before it ends. So many failures in a row are unusual. */
+    private static final int USUAL_FAILURES = 20;
+
     /** Maximum length of the reason for a pause in a report. */
     private static final int MAX_REASON = 200;
 
@@ -92,6 +101,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new AutopilotActor(context, timers, parts)));
     }
 
+    private final TimerScheduler<Command> timers;
     private final Parts parts;
     private final Goal goal;
     private final GroupAdmin admin;
@@ -102,17 +112,23 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
     private boolean leads;
     private boolean busy;
     private int restTicks;
+
+    /** Whether a node waits for the next step. */
+    private boolean hurries;
+
+    /** How often in a row the last step has failed. */
+    private int failures;
+
     private String lastStep = "";
     private List<String> warnings = List.of();
 
     private AutopilotActor(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
+        this.timers = timers;
         this.parts = parts;
-        goal = new Goal(
-                parts.settings().wantedVoters(),
-                parts.settings().autopilot().absence().toNanos());
+        goal = parts.goal();
         admin = new GroupAdmin(parts.groupClient());
-        kv = new Kv(parts.groupClient());
+        kv = new Kv(parts.store());
         context.watch(parts.replica());
         membership = Membership.get(context.getSystem());
         timers.startTimerWithFixedDelay(Wake.TICK, TICK);
@@ -125,6 +141,8 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
                 .onMessage(Looked.class, this::onLooked)
                 .onMessage(Stepped.class, this::onStepped)
                 .onMessageEquals(Wake.TICK, this::onTick)
+                .onMessageEquals(Wake.MEMBERS, this::lookSoon)
+                .onMessageEquals(Wake.LOOK, this::onLook)
                 .onSignal(Terminated.class, ended -> Behaviors.stopped())
                 .build();
     }
@@ -140,7 +158,24 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
                 warnings = List.of();
             }
         }
+        return lookSoon();
+    }
+
+    private Behavior<Command> lookSoon() {
+        restTicks = 0;
+        if (leads && !timers.isTimerActive(Wake.LOOK)) {
+            timers.startSingleTimer(Wake.LOOK, SOON);
+        }
         return this;
+    }
+
+    private Behavior<Command> onLook() {
+        if (busy) {
+            return lookSoon();
+        }
+        // The other steps keep the pace of the ticks.
+        boolean concerned = goal.isTransient() || Fleet.of(membership.view()).isAnyLeaving();
+        return leads && concerned ? look() : this;
     }
 
     private Behavior<Command> onTick() {
@@ -153,15 +188,19 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
         } else if (restTicks > 0) {
             restTicks--;
         } else if (!busy) {
-            busy = true;
-            getContext()
-                    .pipeToSelf(
-                            look(), (looked, failure) -> failure == null ? looked : new Looked(null, null, failure));
+            return look();
         }
         return this;
     }
 
-    private CompletionStage<Looked> look() {
+    private Behavior<Command> look() {
+        busy = true;
+        getContext()
+                .pipeToSelf(read(), (looked, failure) -> failure == null ? looked : new Looked(null, null, failure));
+        return this;
+    }
+
+    private CompletionStage<Looked> read() {
         return kv.get(GroupAdmin.AUTOPILOT_PAUSED)
                 .thenCombine(
                         admin.status(parts.self().endpoint()),
@@ -186,7 +225,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
             observe(status);
             act(status, looked.paused());
         }
-        return this;
+        return hurries && !busy ? lookSoon() : this;
     }
 
     private void observe(GroupStatus status) {
@@ -201,7 +240,9 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
     }
 
     private void act(GroupStatus status, @Nullable String paused) {
-        Decision decision = Autopilot.decide(groupView(status), goal);
+        GroupView groupView = GroupView.of(status, membership.view(), absenceTracker, goal, isStore());
+        hurries = paused == null && groupView.isAnyLeaving();
+        Decision decision = Autopilot.decide(groupView, goal);
         Step step = decision.step();
         restTicks = decision.restTicks(status.replicas().stream().allMatch(ReplicaStatus::active));
         if (paused != null) {
@@ -210,17 +251,22 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
         } else if (step == null) {
             report(decision.reason(), false, decision.warnings(), "");
         } else {
-            LOG.info("autopilot step: {}", decision.reason());
-            lastStep = decision.reason();
-            report(decision.reason(), false, decision.warnings(), decision.reason());
+            if (!hurries || !lastStep.startsWith(decision.reason())) {
+                LOG.info("autopilot step: {}{}", decision.reason(), ofGroup(status));
+                lastStep = decision.reason();
+                report(decision.reason(), false, decision.warnings(), decision.reason());
+            }
             busy = true;
             getContext().pipeToSelf(run(step), (done, failure) -> new Stepped(decision.reason(), failure));
         }
     }
 
-    private GroupView groupView(GroupStatus status) {
-        MembershipView view = membership.view();
-        return GroupView.of(status.leader(), status.commitIndex(), status.replicas(), view, absenceTracker);
+    private boolean isStore() {
+        return parts.groupClient().group() == parts.store().group();
+    }
+
+    private String ofGroup(GroupStatus status) {
+        return isStore() ? "" : " in group " + status.group();
     }
 
     private CompletionStage<Void> run(Step step) {
@@ -233,13 +279,13 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
 
     private void report(String text, boolean paused, List<String> found, String step) {
         boolean news = !found.equals(warnings) || !step.isEmpty();
-        if (!found.equals(warnings)) {
+        if (!found.equals(warnings) && isStore()) {
             found.forEach(warning -> LOG.warn("autopilot warning: {}", warning));
         }
         warnings = found;
         AutopilotReport report = new AutopilotReport(goal.voters(), paused, text, lastStep, found);
         parts.replica().tell(new RaftActor.AutopilotSays(report));
-        if (news) {
+        if (news && isStore()) {
             parts.events().accept(new CoordinationEvent.Autopilot(step, found));
         }
     }
@@ -247,10 +293,11 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
     private Behavior<Command> onStepped(Stepped stepped) {
         busy = false;
         Throwable failure = stepped.failure();
-        if (failure != null) {
+        failures = failure == null ? 0 : failures + 1;
+        if (failure != null && (!hurries || failures == USUAL_FAILURES)) {
             LOG.warn("autopilot step failed: step={} reason={}", stepped.step(), failure.toString());
             lastStep = stepped.step() + " (failed: " + failure.getMessage() + ")";
         }
-        return this;
+        return hurries || failure == null ? lookSoon() : this;
     }
 }

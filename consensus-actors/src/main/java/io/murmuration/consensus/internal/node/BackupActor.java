@@ -11,7 +11,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.group.GroupEvent;
-import io.murmuration.consensus.internal.backup.BackupFolder;
+import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.raft.Role;
 import java.io.IOException;
@@ -53,7 +53,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
      */
     record Parts(
             Duration every,
-            BackupFolder folder,
+            BackupPlace folder,
             Supplier<CompletionStage<Backup>> backup,
             LongSupplier nanoTime,
             ActorRef<RaftActor.Command> replica,

@@ -57,7 +57,7 @@ public final class BackupCollector {
 
     private void ask(boolean current) {
         CompletableFuture<Backup> answer = new CompletableFuture<>();
-        node.accept(new ReplicaHostCommand.Freeze(answer, current));
+        node.accept(new ReplicaHostCommand.Freeze(answer, current, false));
         CompletionStage<Backup> answered = answer;
         answered.whenComplete((backup, failure) -> {
             if (failure != null) {
@@ -79,13 +79,13 @@ public final class BackupCollector {
                 .filter(each -> each.name.equals(Coordination.STORE))
                 .findFirst()
                 .ifPresentOrElse(
-                        each -> each.actor.tell(new RaftActor.Freeze(store)),
+                        each -> each.actor.tell(new RaftActor.Freeze(store, freeze.last())),
                         () -> store.completeExceptionally(nothing()));
         List<String> missing = new ArrayList<>();
         CompletableFuture<List<FrozenGroup>> all = store.thenApply(first -> new ArrayList<>(List.of(first)));
         for (HostedReplica each : replicas) {
             CompletableFuture<FrozenGroup> group = new CompletableFuture<>();
-            each.actor.tell(new RaftActor.Freeze(group));
+            each.actor.tell(new RaftActor.Freeze(group, freeze.last() && each.isOnlyVoter()));
             all = all.thenCombine(
                     group.exceptionally(notNow -> new FrozenGroup(each.name, 0, 0, 0, () -> null)), (groups, next) -> {
                         if (next.index() == 0) {

@@ -109,17 +109,21 @@ final class ConsensusPeers {
             return List.of();
         }
         for (DiscoveredNode discoveredNode : discoveredNodes) {
-            if (discoveredNode.name().equals(view.self())
-                    && discoveredNode.nodeAdvertisement().clusterId() == clusterId) {
+            if (discoveredNode.name().equals(view.self()) && serves(discoveredNode.nodeAdvertisement(), clusterId)) {
                 endpoints.add(discoveredNode.nodeAdvertisement().endpoint());
             }
         }
         for (DiscoveredNode discoveredNode : discoveredNodes) {
-            if (discoveredNode.nodeAdvertisement().clusterId() == clusterId) {
+            if (serves(discoveredNode.nodeAdvertisement(), clusterId)) {
                 endpoints.add(discoveredNode.nodeAdvertisement().endpoint());
             }
         }
         endpoints.addAll(configured);
         return List.copyOf(endpoints);
+    }
+
+    /** Most nodes of a large transient cluster have no replica. */
+    private static boolean serves(NodeAdvertisement node, long clusterId) {
+        return node.clusterId() == clusterId && (!node.isTransient() || node.replicaId() != 0);
     }
 }

@@ -3,12 +3,14 @@ package io.murmuration.consensus.internal.node;
 import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
@@ -19,17 +21,21 @@ import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.bootstrap.Acceptance;
-import io.murmuration.consensus.bootstrap.BootstrapEffects;
+import io.murmuration.consensus.bootstrap.Bootstrap;
 import io.murmuration.consensus.bootstrap.BootstrapSettings;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.bootstrap.TransientBootstrap;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogException;
@@ -48,6 +54,7 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -59,8 +66,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,10 +81,12 @@ import org.slf4j.LoggerFactory;
  * <p>Runs on the thread that serves the sockets of replicas.
  */
 public final class CoordinationActor extends AbstractBehavior<CoordinationActor.Command>
-        implements BootstrapEffects, NodeRecovery.Node {
+        implements TransientBootstrap.Effects, NodeRecovery.Node, Handover.Node, SpareReplica.Node {
 
     public sealed interface Command
             permits Start,
+                    Leave,
+                    AwaitRelief,
                     Stop,
                     SessionsEnded,
                     Host,
@@ -91,6 +102,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     /** Joins or bootstraps a cluster, and completes {@code outcome} when that is done. */
     public record Start(CompletableFuture<Joined> outcome) implements Command {}
+
+    /** Begins to hand the replicas over, and waits for other nodes for at most {@code patience}. */
+    public record Leave(Duration patience) implements Command {}
+
+    /** Completes {@code last} when the handover has ended, with whether this is the last voter. */
+    public record AwaitRelief(CompletableFuture<Boolean> last) implements Command {}
 
     /** Transfers leadership, syncs the log and closes everything. */
     public record Stop(ActorRef<Done> replyTo) implements Command {}
@@ -133,6 +150,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private static final Duration SETTLE = Duration.ofMillis(300);
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    /** For how long a spare that gives its replica up waits for the leader. */
+    private static final Duration GIVING_UP = Duration.ofSeconds(30);
+
     /** Reasons for waiting that end sooner are not logged: every start has some. */
     private static final Duration LOGGED_AFTER = Duration.ofSeconds(1);
 
@@ -153,7 +173,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final Set<ListenerQueue> listeners = new LinkedHashSet<>();
     private final List<CompletableFuture<Joined>> waitingForStart = new ArrayList<>();
     private final List<Replicated<?, ?>> pendingGroups = new ArrayList<>();
-    /** Results for {@link ClusterBootstrap}, delivered after its current call has returned. */
+    /** Results for {@link Bootstrap}, delivered after its current call has returned. */
     private final ArrayDeque<LongConsumer> bootstrapResults = new ArrayDeque<>();
 
     private boolean started;
@@ -161,11 +181,27 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable MembershipView view;
     private @Nullable NodeDirectory directory;
     private @Nullable Transport transport;
-    private @Nullable ClusterBootstrap clusterBootstrap;
+    private @Nullable Bootstrap clusterBootstrap;
     private @Nullable ReplicaHost replicaHost;
     private @Nullable Joined joined;
     /** Told to listeners that come later; null while consensus runs. */
     private @Nullable Stopped stopped;
+
+    /** Only of a transient node. */
+    private @Nullable TransientStorage transientStorage;
+
+    private @Nullable SpareReplica spare;
+    private boolean spareWaits;
+    private @Nullable Handover handover;
+    private Stage stage = Stage.STAYING;
+
+    /** Whether the node was told to stop, and whether it is doing the last steps. */
+    private boolean leaving;
+
+    private boolean ending;
+
+    /** Whether the replicas stop, so that the node can start over. */
+    private boolean restarting;
 
     /** Only of a client that is not a member. */
     private @Nullable ReplicaAddresses replicaAddresses;
@@ -173,8 +209,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable NodeAdvertisement nodeAdvertisement;
     private final EventLog eventLog = new EventLog(LOG);
 
-    /** Whether the last published advertisement named the replica. */
-    private boolean advertisedActive;
+    private String advertised = "";
 
     /** Whether something changed since the last {@link #refresh}. */
     private boolean stale;
@@ -206,6 +241,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Start.class, this::onStart)
+                .onMessage(Leave.class, this::onLeave)
+                .onMessage(AwaitRelief.class, this::onAwaitRelief)
                 .onMessage(Stop.class, this::onStop)
                 .onMessage(SessionsEnded.class, this::onSessionsEnded)
                 .onMessage(Host.class, this::onHost)
@@ -271,6 +308,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             NodeDirectory own = environment.directory();
             directory = own;
             own.usedBy(membership.settings().name());
+            if (settings.isTransient()) {
+                transientStorage = new TransientStorage(
+                        settings, membership.settings().swim().cluster(), own);
+            }
             transport = environment.listening(
                     getContext().getExecutionContext(),
                     new PacketDispatcher(getContext().getSelf(), () -> replicaHost, recovery));
@@ -288,6 +329,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (own == null
                 || open == null
                 || clusterBootstrap != null
+                || ending
                 || seen.member(seen.self()).isEmpty()) {
             return;
         }
@@ -308,8 +350,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         }
         ReplicaHost.Home home = new ReplicaHost.Home(settings, client, environment, own, open, seen.self());
         replicaHost = new ReplicaHost(getContext(), home, this::publish);
-        ClusterBootstrap bootstrap =
-                new ClusterBootstrap(bootstrapSettings, own.standing(), new SplittableRandom(seed()), this);
+        replicaHost.setLeaving(leaving);
+        SplittableRandom random = new SplittableRandom(seed());
+        Bootstrap bootstrap = settings.isTransient()
+                ? new TransientBootstrap(bootstrapSettings, own.standing(), random, this)
+                : new ClusterBootstrap(bootstrapSettings, own.standing(), random, this);
         clusterBootstrap = bootstrap;
         long now = runtime.nowNanos();
         bootstrap.start(now);
@@ -347,6 +392,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             }
         }
         refresh();
+        if (replicaHost != null) {
+            replicaHost.membersChanged();
+        }
         return this;
     }
 
@@ -419,12 +467,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (addresses != null) {
             askAddresses(addresses, now);
         }
-        if (stale) {
+        if (stale || spareWaits) {
             refresh();
         }
         logWaiting(now);
-        ClusterBootstrap running = clusterBootstrap;
-        if (running != null) {
+        Bootstrap running = clusterBootstrap;
+        if (running != null && !ending) {
             running.tick(now);
             deliverResults(now);
         }
@@ -435,6 +483,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         boolean settled = joined != null
                 && addresses == null
                 && !stale
+                && !spareWaits
                 && waitingFor.equals(loggedReason)
                 && (hosts == null || !hosts.isJoining());
         if (!settled) {
@@ -452,14 +501,15 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     /** Makes the next tick call {@link #refresh}. */
-    private void changed() {
+    @Override
+    public void changed() {
         stale = true;
         wantTick();
     }
 
     private Behavior<Command> onFoundingArrived(FoundingArrived arrived) {
-        ClusterBootstrap running = clusterBootstrap;
-        if (running != null) {
+        Bootstrap running = clusterBootstrap;
+        if (running != null && !ending) {
             long now = runtime.nowNanos();
             running.receive(arrived.message(), now);
             deliverResults(now);
@@ -470,7 +520,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private void refresh() {
         stale = false;
         MembershipView seen = view;
-        if (seen == null || !failure.isEmpty() || recovery.isBusy()) {
+        if (seen == null || !failure.isEmpty() || recovery.isBusy() || restarting) {
             return;
         }
         seen.member(seen.self()).ifPresent(member -> runAs(member.id()));
@@ -481,13 +531,105 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         } else {
             joinAsClient(discoveredNodes);
         }
-        ClusterBootstrap running = clusterBootstrap;
-        if (running != null) {
+        Bootstrap running = clusterBootstrap;
+        Fleet fleet = settings.isTransient() ? Fleet.of(seen) : null;
+        if (fleet != null && running instanceof TransientBootstrap own) {
+            own.members(fleet);
+        }
+        if (running != null && !ending) {
             long now = runtime.nowNanos();
             running.view(discoveredNodes, now);
             deliverResults(now);
         }
         updateEndpoints(seen, discoveredNodes);
+        if (fleet != null) {
+            keepSpares(fleet);
+        }
+    }
+
+    private void keepSpares(Fleet fleet) {
+        spareWaits = false;
+        Joined member = joined;
+        SpareReplica own = spare;
+        if (member == null || own == null || handover != null) {
+            return;
+        }
+        if (fleet.hasEnded(member.clusterId())) {
+            LOG.warn(
+                    "the last voter has ended the cluster, so this node starts over: cluster={}",
+                    Long.toHexString(member.clusterId()));
+            stopReplicas(() -> {
+                directory().discard();
+                recovery.forget();
+            });
+        } else if (own.look(fleet, runtime.nowNanos())) {
+            spareWaits = true;
+            wantTick();
+        }
+        advertise();
+    }
+
+    @Override
+    public void takeReplica(long cluster) {
+        attempt(() -> {
+            long replica = new SplittableRandom(seed()).nextLong(1, Long.MAX_VALUE);
+            replicaHost().join(cluster, replica);
+            joined = null;
+            enterCluster(cluster, replica);
+            clusterBootstrap().initialised(cluster, replica);
+        });
+    }
+
+    @Override
+    public void giveUpReplica() {
+        Handover own = handOver(GIVING_UP);
+        CompletionStage<Handover.Outcome> ended = own.await();
+        ended.thenAcceptAsync(
+                outcome -> {
+                    if (leaving) {
+                        return;
+                    }
+                    handover = null;
+                    leaves(Stage.STAYING);
+                    if (outcome == Handover.Outcome.OUT && !recovery.isBusy()) {
+                        stopReplicas(() -> {
+                            directory().becomeClient();
+                            changed();
+                        });
+                    }
+                },
+                this);
+    }
+
+    private Handover handOver(Duration patience) {
+        if (handover != null) {
+            handover.end();
+        }
+        Handover begun =
+                new Handover(this, settings.goal(), Timing.of(getContext().getSystem()), patience);
+        handover = begun;
+        begun.begin();
+        return begun;
+    }
+
+    @Override
+    public @Nullable ReplicaHost hosts() {
+        return replicaHost;
+    }
+
+    @Override
+    public MembershipView members() {
+        return membership.view();
+    }
+
+    @Override
+    public void leaves(Stage reached) {
+        stage = reached;
+        if (replicaHost != null) {
+            replicaHost.setLeaving(reached != Stage.STAYING);
+        }
+        advertise();
+        changed();
     }
 
     private void joinAsClient(List<DiscoveredNode> discoveredNodes) {
@@ -539,12 +681,95 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     @Override
     public void storeAcceptance(Acceptance acceptance) {
-        attempt(() -> directory().storeAcceptance(acceptance));
-        bootstrapResults.add(now -> clusterBootstrap().acceptanceStored(now));
+        TransientStorage own = transientStorage;
+        attempt(own == null ? () -> directory().storeAcceptance(acceptance) : () -> own.accept(acceptance));
+        if (failure.isEmpty()) {
+            bootstrapResults.add(now -> clusterBootstrap().acceptanceStored(now));
+        }
+    }
+
+    @Override
+    public void lookUpSeeds() {
+        // A failure is logged by membership, and the bootstrap asks again.
+        membership.lookUpSeeds().thenAccept(seeds -> toBootstrap((own, now) -> own.listed(seeds, now)));
+    }
+
+    @Override
+    public void prepare(long request) {
+        TransientStorage own = Objects.requireNonNull(transientStorage);
+        aside(() -> {
+            try {
+                Acceptance.Origin origin = own.origin(runtime.wallMicros().getAsLong());
+                toBootstrap((bootstrap, now) -> bootstrap.prepared(request, origin, now));
+            } catch (IOException | RuntimeException e) {
+                String why = String.valueOf(e.getMessage());
+                toBootstrap((bootstrap, now) -> {
+                    if (!waitingFor.endsWith(why)) {
+                        LOG.error("no cluster is founded: reason={}", why);
+                    }
+                    bootstrap.notPrepared(request, why, now);
+                });
+            }
+        });
+    }
+
+    /** Passes a result to the bootstrap of a transient node, from any thread. */
+    private void toBootstrap(ObjLongConsumer<TransientBootstrap> result) {
+        execute(() -> {
+            if (clusterBootstrap instanceof TransientBootstrap own && !ending) {
+                long now = runtime.nowNanos();
+                result.accept(own, now);
+                deliverResults(now);
+            }
+        });
+    }
+
+    /** Runs work that blocks on another thread. */
+    private void aside(Runnable work) {
+        Runnable done = environment.writing();
+        getContext()
+                .getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.blocking())
+                .execute(() -> {
+                    try {
+                        work.run();
+                    } finally {
+                        done.run();
+                    }
+                });
+    }
+
+    private void foundTransient(TransientStorage own, Acceptance acceptance) {
+        String name = membership.self().name();
+        NodeDirectory open = directory();
+        aside(() -> {
+            String problem = open.whileOpen(() -> {
+                try {
+                    own.found(acceptance, name);
+                    return "";
+                } catch (IOException | RuntimeException e) {
+                    return String.valueOf(e.getMessage());
+                }
+            });
+            toBootstrap((bootstrap, now) -> {
+                if (problem.isEmpty()) {
+                    replicaHost().founded();
+                    enterCluster(acceptance.clusterId(), acceptance.replicaOf(name));
+                    bootstrap.initialised(acceptance.clusterId(), acceptance.replicaOf(name));
+                } else {
+                    fail("this node cannot found its cluster: " + problem);
+                }
+            });
+        });
     }
 
     @Override
     public void found(Acceptance acceptance) {
+        if (transientStorage != null) {
+            foundTransient(transientStorage, acceptance);
+            return;
+        }
         bootstrapResults.add(now -> attempt(() -> {
             long replica = acceptance.replicaOf(membership.self().name());
             replicaHost().found(acceptance, replica);
@@ -556,8 +781,13 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     @Override
     public void join(long clusterId, List<String> endpointsOfCluster) {
         bootstrapResults.add(now -> attempt(() -> {
-            long replica = new SplittableRandom(seed()).nextLong(1, Long.MAX_VALUE);
-            replicaHost().join(clusterId, replica);
+            long replica = 0;
+            if (settings.isTransient()) {
+                directory().becomeClient();
+            } else {
+                replica = new SplittableRandom(seed()).nextLong(1, Long.MAX_VALUE);
+                replicaHost().join(clusterId, replica);
+            }
             enterCluster(clusterId, replica);
             clusterBootstrap().initialised(clusterId, replica);
         }));
@@ -577,12 +807,25 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         ReplicaHost hosts = replicaHost;
         NodeAdvertisement given = nodeAdvertisement;
         if (given != null) {
-            advertisedActive = hosts != null && hosts.isActive();
-            NodeAdvertisement published = advertisedActive || given.state() != NodeAdvertisement.State.INITIALISED
-                    ? given.after(advertisedActive ? directory().crashedHolder() : 0)
+            boolean active = hosts != null && hosts.isActive();
+            NodeAdvertisement published = active || given.state() != NodeAdvertisement.State.INITIALISED
+                    ? given.after(active ? directory().crashedHolder() : 0)
                     : given.withoutReplica();
-            membership.updateEndpoint(NodeAdvertisement.ENDPOINT, published.text());
+            String text = published
+                    .at(stage == Stage.STAYING && isUnfit() ? Stage.UNFIT : stage)
+                    .text();
+            if (!text.equals(advertised)) {
+                advertised = text;
+                membership.updateEndpoint(NodeAdvertisement.ENDPOINT, text);
+            }
         }
+    }
+
+    /** Returns whether this node is transient, and others must not count on it for a replica. */
+    private boolean isUnfit() {
+        ReplicaHost hosts = replicaHost;
+        boolean failed = !failure.isEmpty() || (hosts != null && (hosts.isDecommissioning() || hosts.hasFailed()));
+        return settings.isTransient() && (failed || (spare != null && spare.isUnfit()));
     }
 
     @Override
@@ -626,7 +869,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         }
         client.tell(new ClientActor.Identify(clusterId));
         try {
-            replicaHost().begin(clusterId, replicaId);
+            if (replicaId != 0) {
+                replicaHost().begin(clusterId, replicaId);
+            }
         } catch (DamagedLogException damaged) {
             rejoinAsNewReplica("The log of this node is damaged: " + damaged.getMessage());
             return;
@@ -634,8 +879,13 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             fail("this node cannot take part in consensus: " + e.getMessage());
             return;
         }
-        pendingGroups.forEach(each -> replicaHost().host(each));
-        pendingGroups.clear();
+        if (replicaId != 0) {
+            pendingGroups.forEach(each -> replicaHost().host(each));
+            pendingGroups.clear();
+        }
+        if (settings.isTransient() && spare == null) {
+            spare = new SpareReplica(this, replicaHost(), clusterId, settings.wantedVoters());
+        }
         complete(new Joined(clusterId, replicaId));
     }
 
@@ -650,6 +900,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             publish(new Waiting(directory().setAsideBecause()));
             replicaHost = null;
             clusterBootstrap = null;
+            spare = null;
             joined = null;
             stopped = null;
             changed();
@@ -660,7 +911,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     public void stopReplicas(Runnable then) {
         joined = null;
         clusterBootstrap = null;
+        spare = null;
+        restarting = true;
         Runnable closed = () -> {
+            restarting = false;
             replicaHost = null;
             attempt(then);
         };
@@ -715,6 +969,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private void fail(String why) {
         failure = why;
+        advertise();
         publish(new Stopped(why));
         waitingForStart.forEach(each -> each.completeExceptionally(new IllegalStateException(why)));
         waitingForStart.clear();
@@ -732,7 +987,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private Behavior<Command> onHost(Host host) {
         ReplicaHost hosts = replicaHost;
         if (settings.role() == CoordinationSettings.Role.VOTER) {
-            if (hosts != null && joined != null) {
+            if (hosts != null && joined != null && hosts.replicaId() != 0) {
                 hosts.host(host.replicated());
             } else {
                 pendingGroups.add(host.replicated());
@@ -746,9 +1001,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         changed();
         if (hosts != null) {
             hosts.on(command);
-            if (hosts.isActive() != advertisedActive) {
-                advertise();
-            }
+            advertise();
             String outdated = hosts.outdated();
             if (!outdated.isEmpty()) {
                 pendingGroups.addAll(hosts.abandon(() -> rejoinAsNewReplica(outdated)));
@@ -783,7 +1036,23 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         return this;
     }
 
+    private Behavior<Command> onLeave(Leave leave) {
+        if (!leaving) {
+            leaving = true;
+            handOver(leave.patience());
+        }
+        return this;
+    }
+
+    private Behavior<Command> onAwaitRelief(AwaitRelief await) {
+        CompletionStage<Handover.Outcome> ended =
+                Objects.requireNonNull(handover).await();
+        ended.thenAccept(outcome -> await.last().complete(outcome == Handover.Outcome.LAST));
+        return this;
+    }
+
     private Behavior<Command> onStop(Stop stop) {
+        ending = true;
         timers.cancelAll();
         recovery.close();
         ShutdownSequence.endSessions(getContext(), client, stop.replyTo());
@@ -792,9 +1061,57 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onSessionsEnded(SessionsEnded ended) {
         client.tell(new ClientActor.Drop());
-        ShutdownSequence.handOver(
-                getContext(), ended, replicaHost, List.of(this::closeTransport, this::closeDirectory));
+        Handover.Outcome outcome = handover == null ? Handover.Outcome.STAYS : handover.end();
+        ReplicaHost hosts = replicaHost;
+        if (outcome == Handover.Outcome.LAST && hosts != null) {
+            endCluster(hosts, ended);
+        } else {
+            close(ended, outcome == Handover.Outcome.OUT);
+        }
         return this;
+    }
+
+    /** @param forGood whether no group needs the directory any more */
+    private void close(SessionsEnded ended, boolean forGood) {
+        Runnable discard = () -> {
+            if (forGood) {
+                attempt(() -> directory().whileOpen(() -> {
+                    directory().discard();
+                    return true;
+                }));
+            }
+        };
+        ShutdownSequence.handOver(
+                getContext(), ended, replicaHost, List.of(this::closeTransport, discard, this::closeDirectory));
+    }
+
+    /** The last voter stops acknowledging, writes a final backup, and never serves again. */
+    private void endCluster(ReplicaHost hosts, SessionsEnded ended) {
+        TransientStorage own = Objects.requireNonNull(transientStorage);
+        CompletableFuture<Backup> sealed = new CompletableFuture<>();
+        hosts.on(new ReplicaHostCommand.Freeze(sealed, true, true));
+        CompletionStage<Backup> result = sealed;
+        result.whenCompleteAsync(
+                (last, refused) -> {
+                    if (last == null) {
+                        LOG.warn("no final backup is written: reason={}", refused.getMessage());
+                        close(ended, false);
+                        return;
+                    }
+                    stopReplicas(() -> aside(() -> {
+                        boolean over = false;
+                        try {
+                            over = own.end(last);
+                        } finally {
+                            Stage reached = over ? Stage.ENDED : stage;
+                            execute(() -> {
+                                leaves(reached);
+                                close(ended, false);
+                            });
+                        }
+                    }));
+                },
+                this);
     }
 
     /** Says goodbye to observers: code of the application may run on without the actor system. */
@@ -821,7 +1138,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         return Objects.requireNonNull(directory);
     }
 
-    private ClusterBootstrap clusterBootstrap() {
+    private Bootstrap clusterBootstrap() {
         return Objects.requireNonNull(clusterBootstrap);
     }
 

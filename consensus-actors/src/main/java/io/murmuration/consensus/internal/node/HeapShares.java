@@ -27,6 +27,11 @@ public record HeapShares(long heapBytes) {
         return Math.max(MIB, (heapBytes - PROGRAM_BYTES) * 2 / 5);
     }
 
+    /** Returns the heap with which {@link #state} is at least this, in MiB. */
+    static long mebibytesFor(long stateBytes, boolean isInHeap) {
+        return (PROGRAM_BYTES + (isInHeap ? stateBytes * 4 : stateBytes * 5 / 2)) / MIB + 1;
+    }
+
     /** As {@link #state}, if the heap also has the log, and a snapshot for another replica. */
     long stateBesideLog() {
         return Math.max(MIB, (heapBytes - PROGRAM_BYTES) / 4);

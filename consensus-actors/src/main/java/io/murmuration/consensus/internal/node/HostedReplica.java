@@ -6,6 +6,7 @@ import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.autopilot.JoinRetry;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
+import io.murmuration.consensus.raft.Configuration;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ final class HostedReplica {
     /** It was removed from the group, and has not been reported as a member again. */
     boolean out;
 
+    /** Null if its group chooses its voters by itself. */
+    @Nullable
+    ActorRef<AutopilotActor.Command> autopilot;
+
+    Configuration configuration = Configuration.EMPTY;
     List<ReplicaAddress> addresses = List.of();
     GroupEvent.@Nullable LeaderChanged leader;
 
@@ -41,6 +47,22 @@ final class HostedReplica {
         this.replicated = replicated;
         this.replica = replica;
         this.actor = actor;
+    }
+
+    /** Returns whether a learner could take a voter's place, or is doing so. */
+    boolean hasLearners() {
+        return configuration.isJoint() || !configuration.learners().isEmpty();
+    }
+
+    List<Long> learners() {
+        return addresses.stream()
+                .map(ReplicaAddress::replica)
+                .filter(configuration::isLearner)
+                .toList();
+    }
+
+    boolean isOnlyVoter() {
+        return !configuration.isJoint() && configuration.voters().size() == 1 && configuration.isVoter(replica);
     }
 
     /** Returns what listeners are told about an event of the store's replica; null if nothing. */

@@ -3,6 +3,8 @@ package io.murmuration.consensus.internal.node;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Premises;
+import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.transport.ArteryTransport;
 import io.murmuration.consensus.transport.EventLoop;
@@ -13,6 +15,13 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.Recording;
 import io.murmuration.membership.SecuritySettings;
+import io.murmuration.security.PrivateFiles;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
 
 /**
@@ -26,9 +35,65 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
         if (settings.storage().memory()) {
             return NodeDirectory.inMemory(membership().name());
         }
-        NodeDirectory opened = NodeDirectory.open(settings.storage().path());
-        Recording.of(system).opened(settings.storage().path());
+        return settings.storage().dataDir().isEmpty()
+                ? ownDirectory()
+                : open(settings.storage().path());
+    }
+
+    private NodeDirectory open(Path path) {
+        NodeDirectory opened = NodeDirectory.open(path);
+        Recording.of(system).opened(path);
         return opened;
+    }
+
+    /**
+     * Opens the directory of a transient node that names none. Its name or address finds it again
+     * after a restart. A node with neither takes the first directory that is free.
+     */
+    private NodeDirectory ownDirectory() {
+        MembershipSettings.Network network = membership().network();
+        String host = network.advertiseHost().isEmpty() ? network.bindHost() : network.advertiseHost();
+        String name = membership().name();
+        String key = membership().swim().cluster() + "+" + (name.isEmpty() ? host + ":" + network.bindPort() : name);
+        boolean unique =
+                !name.isEmpty() || (network.bindPort() != 0 && network.transport() == MembershipSettings.Transport.UDP);
+        Path folder = ownFolder();
+        for (int number = 1; ; number++) {
+            try {
+                String file = URLEncoder.encode(key, StandardCharsets.UTF_8)
+                        .replace("%2B", "+")
+                        .replace("%3A", "+")
+                        .replace("*", "%2A");
+                return open(folder.resolve(unique ? file : file + "+" + number));
+            } catch (LogRefusedException e) {
+                if (unique || e.reason() != LogRefusedException.Reason.LOCKED) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Other users of the machine may create any name among the temporary files. */
+    private static Path ownFolder() {
+        String user = System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9._-]", "_");
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"), "murmuration-transient-" + user);
+        try {
+            PrivateFiles.createFolder(folder);
+            Path probe = Files.createTempFile(folder, "owner", "");
+            try {
+                if (!Files.getOwner(probe).equals(Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS))) {
+                    throw new IOException("it belongs to another user");
+                }
+            } finally {
+                Files.delete(probe);
+            }
+            return folder;
+        } catch (IOException e) {
+            throw new IllegalStateException(
+                    folder + " cannot be used (" + FileErrors.text(e) + "): make the folder of temporary files"
+                            + " writable, or set murmuration.consensus.data-dir",
+                    e);
+        }
     }
 
     @Override

@@ -127,8 +127,12 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     /** Transfers leadership to another replica, and accepts no more requests. */
     record Retire(ActorRef<GroupStatus> replyTo) implements Command {}
 
-    /** Requests the current state. */
-    record Freeze(CompletableFuture<FrozenGroup> frozen) implements Command {}
+    /**
+     * Requests the current state.
+     *
+     * @param last whether the replica stops with it; see {@link GroupReplica#seal}
+     */
+    record Freeze(CompletableFuture<FrozenGroup> frozen, boolean last) implements Command {}
 
     /** Requests what the replica has counted. */
     record Observe(CompletableFuture<CoordinationStats.Replica> stats) implements Command {}
@@ -138,7 +142,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     enum Wake implements Command {
         TICK,
-        TURN
+        TURN,
+        /** The replica was removed for good, and sends its clients to others. */
+        CLOSE
     }
 
     /**
@@ -349,7 +355,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     private Behavior<Command> onWake(Wake wake) {
         long now = runtime.nowNanos();
-        if (wake == Wake.TURN) {
+        if (wake == Wake.CLOSE) {
+            replica.close("its node leaves");
+            replica.turn(now, System.currentTimeMillis());
+            return Behaviors.stopped();
+        } else if (wake == Wake.TURN) {
             turnComing = false;
             return turn(now);
         }
@@ -489,7 +499,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     private Behavior<Command> onFreeze(Freeze freeze) {
         try {
-            freeze.frozen().complete(replica.freeze());
+            FrozenGroup frozen = freeze.last() ? replica.seal() : replica.freeze();
+            stopped |= freeze.last();
+            freeze.frozen().complete(frozen);
         } catch (IllegalStateException notNow) {
             freeze.frozen().completeExceptionally(notNow);
         }

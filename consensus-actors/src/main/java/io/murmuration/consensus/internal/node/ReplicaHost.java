@@ -11,6 +11,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -23,6 +24,7 @@ import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.internal.backup.BackupFolder;
+import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
@@ -40,6 +42,7 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
+import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Role;
 import io.murmuration.consensus.session.SessionTable;
@@ -49,6 +52,7 @@ import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.watch.WatchHub;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,7 +109,12 @@ final class ReplicaHost {
     private final DecommissionRequests decommissionRequests;
     private boolean decommissioning;
     private @Nullable Runnable whenStopped;
-    private @Nullable ActorRef<AutopilotActor.Command> autopilot;
+    /** Whether the node hands its replicas over, and asks no group to add them. */
+    private boolean leaving;
+
+    private boolean released;
+    private boolean failed;
+    private boolean abandoned;
     private @Nullable ActorRef<BackupActor.Command> backups;
     private CoordinationStats.Backups counted = CoordinationStats.Backups.NONE;
 
@@ -147,6 +156,11 @@ final class ReplicaHost {
         made = true;
     }
 
+    /** Notes that this process has created the log of the store in another way. */
+    void founded() {
+        made = true;
+    }
+
     /**
      * Creates an empty replica of the store, which joins the cluster. It is durable when this
      * returns.
@@ -177,29 +191,40 @@ final class ReplicaHost {
                     wal,
                     effects);
         });
+        startBackups(Objects.requireNonNull(hosted(Coordination.STORE)).actor);
+    }
+
+    private ActorRef<AutopilotActor.Command> startAutopilot(HostedReplica each) {
         ActorRef<CoordinationActor.Command> self = node();
-        ActorRef<RaftActor.Command> store = Objects.requireNonNull(replicas.get(GroupId.of(Coordination.STORE))).actor;
-        AutopilotActor.Parts parts = new AutopilotActor.Parts(
-                settings,
+        return context.spawnAnonymous(AutopilotActor.create(new AutopilotActor.Parts(
+                settings.goal(),
                 storeCalls(),
+                calls(each.name),
                 clusterId,
-                self(replica),
-                store,
-                event -> self.tell(new AutopilotPublished(event)));
-        autopilot = context.spawnAnonymous(AutopilotActor.create(parts));
-        startBackups(store);
+                self(each.replica),
+                each.actor,
+                event -> self.tell(new AutopilotPublished(event)))));
     }
 
     private void startBackups(ActorRef<RaftActor.Command> store) {
         CoordinationSettings.Backups wanted = settings.backups();
-        if (wanted.every().isZero()) {
+        Duration every = settings.backupInterval();
+        if (every.isZero()) {
             return;
         }
         ActorRef<CoordinationActor.Command> self = node();
         Timing timing = Timing.of(context.getSystem());
         BackupActor.Parts parts = new BackupActor.Parts(
-                wanted.every(),
-                new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
+                every,
+                settings.isTransient()
+                        ? new TransientBackups(
+                                Path.of(wanted.dir()),
+                                Membership.get(context.getSystem())
+                                        .settings()
+                                        .swim()
+                                        .cluster(),
+                                wanted.keep())
+                        : new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
                 () -> BackupCollector.ask(new Kv(storeCalls()), self::tell, timing),
                 timing::nowNanos,
                 store,
@@ -279,6 +304,9 @@ final class ReplicaHost {
         context.watchWith(actor, new ActorStopped(name));
         HostedReplica each = new HostedReplica(name, opened.replicated(), replica, actor);
         replicas.put(GroupId.of(name), each);
+        if (opened.replicated() == null || settings.isTransient()) {
+            each.autopilot = startAutopilot(each);
+        }
         tellLocated(each);
     }
 
@@ -288,8 +316,8 @@ final class ReplicaHost {
                 name,
                 clusterId,
                 self(replica),
-                // The autopilot chooses the voters of the store.
-                isStore ? 0 : settings.wantedVotersOfGroups(),
+                // The autopilot chooses the voters of the store, and all voters of transient nodes.
+                isStore || settings.isTransient() ? 0 : settings.wantedVotersOfGroups(),
                 settings.raft().core(replica),
                 settings.raft().tick().toNanos(),
                 settings.raft().limits(),
@@ -302,6 +330,10 @@ final class ReplicaHost {
 
     private GroupClient storeCalls() {
         return calls(GroupId.of(Coordination.STORE));
+    }
+
+    GroupClient calls(String group) {
+        return calls(GroupId.of(group));
     }
 
     private GroupClient calls(long group) {
@@ -321,6 +353,7 @@ final class ReplicaHost {
             count(saved.event());
             publish.accept(saved.event());
         } else if (command instanceof ReplicaStopped gone) {
+            failed |= gone.group().equals(Coordination.STORE);
             publish.accept(new CoordinationEvent.Stopped("group '" + gone.group() + "': " + gone.why()));
         } else if (command instanceof Retired retired) {
             onRetired(retired);
@@ -423,7 +456,7 @@ final class ReplicaHost {
 
     private <C, R> void tryLaunch(Replicated<C, R> replicated, GroupBootstrap founding) {
         String name = replicated.name();
-        if (replicas.containsKey(GroupId.of(name)) || whenStopped != null) {
+        if (replicas.containsKey(GroupId.of(name)) || !isRunning() || released) {
             return;
         }
         try {
@@ -455,6 +488,7 @@ final class ReplicaHost {
         if (event instanceof GroupEvent.Reconfigured reconfigured) {
             CoordinationEvent before = each.knownLeader();
             each.addresses = reconfigured.addresses();
+            each.configuration = reconfigured.configuration();
             CoordinationEvent now = each.knownLeader();
             if (isStore && now != null && !now.equals(before)) {
                 // A new replica knows the leader's id before it knows the leader's node.
@@ -467,7 +501,7 @@ final class ReplicaHost {
                 publish.accept(new CoordinationEvent.Joined(clusterId, each.replica));
             }
         } else if (event instanceof GroupEvent.Removed) {
-            if (!decommissioning) {
+            if (!decommissioning && !leaving) {
                 LOG.warn("replica was removed from its group, asks to join again: group={}", each.name);
             }
             each.out = isStore;
@@ -484,15 +518,15 @@ final class ReplicaHost {
                 context.stop(each.actor);
             }
         }
+        if (each.autopilot != null) {
+            each.autopilot.tell(new AutopilotActor.Published(event));
+        }
         if (isStore) {
-            if (autopilot != null) {
-                autopilot.tell(new AutopilotActor.Published(event));
-            }
             if (backups != null) {
                 backups.tell(new BackupActor.Published(event));
             }
             CoordinationEvent translated = each.translate(event);
-            if (translated != null && !(decommissioning && event instanceof GroupEvent.Removed)) {
+            if (translated != null && !((decommissioning || leaving) && event instanceof GroupEvent.Removed)) {
                 publish.accept(translated);
             }
         }
@@ -520,6 +554,72 @@ final class ReplicaHost {
         return store != null && store.active;
     }
 
+    /** Returns the replica of a group; null if none runs here. */
+    @Nullable
+    HostedReplica hosted(String group) {
+        return group.equals(Coordination.STORE) && released ? null : replicas.get(GroupId.of(group));
+    }
+
+    List<HostedReplica> groupsOfApplications() {
+        return replicas.values().stream()
+                .filter(each -> each.replicated != null)
+                .toList();
+    }
+
+    /** Returns whether the replica of the store has ended while it was in its group. */
+    boolean hasLostStore() {
+        return replicaId != 0 && !released && hosted(Coordination.STORE) == null;
+    }
+
+    /** Returns false once the replicas were told to stop. */
+    boolean isRunning() {
+        return !abandoned && whenStopped == null;
+    }
+
+    /** Returns whether the replica of the store has stopped after an error. */
+    boolean hasFailed() {
+        return failed;
+    }
+
+    boolean isDecommissioning() {
+        return decommissioning;
+    }
+
+    void setLeaving(boolean leaves) {
+        leaving = leaves;
+    }
+
+    /** Stops the replica of the store, which was removed for good. Its clients go to others. */
+    void release(HostedReplica store) {
+        released = true;
+        store.actor.tell(RaftActor.Wake.CLOSE);
+    }
+
+    /** Returns why the heap of this process cannot hold that store; empty if it can. */
+    String whyNotHeld(StoreStatus store) {
+        long held =
+                HeapShares.ofThisProcess().ofReplica(true, directory.isInHeap()).stateBytes();
+        // Locks may exceed the quota, which the heaps of the present voters allow.
+        long taken = store.liveBytes() + store.keys() * Growth.KEY_BYTES;
+        return taken <= held || store.quotaBytes() <= held
+                ? ""
+                : "the heap of this node holds " + held + " bytes of the store, which takes " + taken
+                        + ": start it with more than -Xmx" + HeapShares.mebibytesFor(taken, directory.isInHeap()) + "m";
+    }
+
+    long nowNanos() {
+        return Surroundings.of(context.getSystem()).nowNanos();
+    }
+
+    /** Has the autopilots look at the members again. */
+    void membersChanged() {
+        for (HostedReplica each : replicas.values()) {
+            if (each.autopilot != null) {
+                each.autopilot.tell(AutopilotActor.Wake.MEMBERS);
+            }
+        }
+    }
+
     /** Returns why this node cannot remain the replica that its directory names; else empty. */
     String outdated() {
         HostedReplica store = replicas.get(GroupId.of(Coordination.STORE));
@@ -532,9 +632,7 @@ final class ReplicaHost {
      */
     List<Replicated<?, ?>> abandon(Runnable then) {
         whenStopped = then;
-        if (autopilot != null) {
-            context.stop(autopilot);
-        }
+        abandoned = true;
         if (backups != null) {
             context.stop(backups);
         }
@@ -553,7 +651,7 @@ final class ReplicaHost {
     }
 
     private boolean mayAsk(HostedReplica each) {
-        return each.active && !decommissioning && whenStopped == null;
+        return each.active && !decommissioning && !leaving && whenStopped == null;
     }
 
     /** Asks groups to add this node's replicas, or to update their addresses. */

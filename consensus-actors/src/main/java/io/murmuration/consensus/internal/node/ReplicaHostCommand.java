@@ -61,8 +61,12 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
     /** The time to transfer leadership is over. */
     record HandOverTimedOut() implements ReplicaHostCommand {}
 
-    /** Requests the state of all replicas of the node, for a backup. */
-    record Freeze(CompletableFuture<Backup> backup, boolean current) implements ReplicaHostCommand {}
+    /**
+     * Requests the state of all replicas of the node, for a backup.
+     *
+     * @param last whether the node is the last voter, and acknowledges nothing after it
+     */
+    record Freeze(CompletableFuture<Backup> backup, boolean current, boolean last) implements ReplicaHostCommand {}
 
     /** Requests what the replicas of the node have counted, and the connections that were lost. */
     record Observe(CompletableFuture<Figures> figures) implements ReplicaHostCommand {}

@@ -140,6 +140,12 @@ public final class NodeRecovery {
         tell("");
     }
 
+    /** The cluster of this node has ended, and the node may enter any other. */
+    public void forget() {
+        leave();
+        startOver(0);
+    }
+
     /** The node stops. */
     public void close() {
         closed = true;

@@ -51,9 +51,15 @@ class TransientBackupsTest {
         }
     }
 
+    private static Path saveFinal(TransientBackups backups, Backup backup) throws IOException {
+        Path file = backups.save(backup);
+        backups.markFinal(file);
+        return file;
+    }
+
     @Test
     void theHighestRevisionsOfSuccessiveClustersAreKeptWhateverTheClocksSay() throws IOException {
-        shop(2).save(backup(9, 50), true);
+        saveFinal(shop(2), backup(9, 50));
         Path second = shop(2).save(backup(10, 40));
         Path best = shop(2).save(backup(100, 30));
 
@@ -70,13 +76,13 @@ class TransientBackupsTest {
         Path later = shop(9).save(backup(5, 8, 80, () -> null));
         assertThat(shop(9).best()).map(Best::name).contains(name(later));
 
-        Path last = shop(9).save(backup(5, 8, 70, () -> null), true);
+        Path last = saveFinal(shop(9), backup(5, 8, 70, () -> null));
         assertThat(shop(9).best()).map(Best::name).contains(name(last));
     }
 
     @Test
     void aBackupIsFinalUntilAClusterIsFoundedFromIt() throws IOException {
-        String name = name(shop(1).save(backup(5, 0), true));
+        String name = name(saveFinal(shop(1), backup(5, 0)));
         assertThat(shop(1).best()).contains(new Best(name, 5, true, NOON));
 
         shop(1).foundedFrom(name);
@@ -152,7 +158,7 @@ class TransientBackupsTest {
 
     @Test
     void aNameFromAnotherNodeMustBeThatOfABackupOfThisCluster() throws IOException {
-        String foreign = name(new TransientBackups(folder, "other", 1).save(backup(5, 0), true));
+        String foreign = name(saveFinal(new TransientBackups(folder, "other", 1), backup(5, 0)));
         for (String name : List.of(foreign, "", "murmuration-shop./../" + foreign, "murmuration-shop.a.tmp")) {
             assertThatIOException().isThrownBy(() -> shop(1).open(name)).withMessageContaining("is not the name");
             assertThatIOException().isThrownBy(() -> shop(1).foundedFrom(name));

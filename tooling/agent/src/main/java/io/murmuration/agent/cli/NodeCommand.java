@@ -121,6 +121,19 @@ final class NodeCommand implements Callable<Integer> {
     private boolean memory;
 
     @Option(
+            names = "--transient",
+            description =
+                    "Take part in consensus as an instance that never comes back after it has stopped. Needs no name and no directory; --seed must list all instances.")
+    private boolean isTransient;
+
+    @Option(
+            names = "--backup-dir",
+            paramLabel = "DIR",
+            description =
+                    "Write backups to this folder, every hour. Transient nodes share it, write every minute, and continue from it after all have stopped.")
+    private @Nullable Path backupDir;
+
+    @Option(
             names = "--client",
             description = "Use the store, locks and elections of the other nodes: store nothing, do not vote.")
     private boolean client;
@@ -220,7 +233,7 @@ final class NodeCommand implements Callable<Integer> {
                 certified = own.subject();
                 name = name == null ? certified.name() : name;
             }
-            if (data == null && !memory && !client && name != null) {
+            if (data == null && !memory && !client && !isTransient && name != null) {
                 data = Path.of(name + ".data");
             }
             if (expect == null && !client && initialMembers.isEmpty() && own.voters() > 0) {
@@ -234,7 +247,7 @@ final class NodeCommand implements Callable<Integer> {
     private ConsensusOptions consensusOptions() {
         try {
             Integer voters = expect == null && !initialMembers.isEmpty() ? (Integer) initialMembers.size() : expect;
-            return new ConsensusOptions(data, memory, voters, raft, initialMembers, client);
+            return new ConsensusOptions(data, memory, voters, raft, initialMembers, client, isTransient, backupDir);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param bind address for Raft and clients
  * @param initialMembers names of the voters that bootstrap a new cluster; empty: any
  * @param client whether the node stores nothing and does not vote, which excludes all others
+ * @param isTransient whether the node never comes back after it has stopped
+ * @param backups the folder for backups
  */
 public record ConsensusOptions(
         @Nullable Path data,
@@ -25,7 +27,9 @@ public record ConsensusOptions(
         @Nullable Integer expect,
         @Nullable HostPort bind,
         List<String> initialMembers,
-        boolean client) {
+        boolean client,
+        boolean isTransient,
+        @Nullable Path backups) {
 
     /** No option was given. */
     public static final ConsensusOptions NONE = new ConsensusOptions(null, false, null, null, List.of());
@@ -42,7 +46,22 @@ public record ConsensusOptions(
         this(data, memory, expect, bind, initialMembers, false);
     }
 
+    /** The options of a node that is expected back, and has no folder for backups. */
+    public ConsensusOptions(
+            @Nullable Path data,
+            boolean memory,
+            @Nullable Integer expect,
+            @Nullable HostPort bind,
+            List<String> initialMembers,
+            boolean client) {
+        this(data, memory, expect, bind, initialMembers, client, false, null);
+    }
+
     public ConsensusOptions {
+        if (client && (isTransient || backups != null)) {
+            throw new IllegalArgumentException(
+                    "--client excludes --transient and --backup-dir: a client stores nothing");
+        }
         initialMembers = List.copyOf(initialMembers);
         if (memory && data != null) {
             throw new IllegalArgumentException("--memory and --data " + data + " exclude each other: leave one out");
@@ -56,6 +75,13 @@ public record ConsensusOptions(
     void putInto(Map<String, Object> settings) {
         if (data != null) {
             settings.put(ROOT + "data-dir", data.toAbsolutePath().normalize().toString());
+        }
+        if (isTransient) {
+            settings.put(ROOT + "transient", true);
+        }
+        if (backups != null) {
+            settings.put(
+                    ROOT + "backup.dir", backups.toAbsolutePath().normalize().toString());
         }
         if (client) {
             settings.put(ROOT + "role", "client");
@@ -88,10 +114,25 @@ public record ConsensusOptions(
                 : ConfigFactory.empty();
     }
 
+    /**
+     * Returns the interval of {@code --backup-dir} as a default. A transient node has its own.
+     *
+     * @throws IllegalArgumentException if the node has no store to back up
+     */
+    Config backupDefaults(Config known) {
+        if (backups != null && !isEnabled(known)) {
+            throw new IllegalArgumentException("--backup-dir needs a store: add --transient or --data DIR");
+        }
+        return backups == null || known.getBoolean(ROOT + "transient")
+                ? ConfigFactory.empty()
+                : ConfigFactory.parseString(ROOT + "backup.every = 1 hour");
+    }
+
     /** Returns whether a node with this configuration takes part in consensus. */
     static boolean isEnabled(Config config) {
         return config.getString(ROOT + "role").equals("client")
                 || config.getString(ROOT + "storage").equals("memory")
+                || config.getBoolean(ROOT + "transient")
                 || !config.getString(ROOT + "data-dir").isEmpty();
     }
 }

@@ -148,6 +148,7 @@ public record NodeOptions(
                 .withFallback(secured && !hasHost ? consensusHosts(known) : ConfigFactory.empty())
                 .withFallback(secured ? ConfigFactory.parseResources(ARTERY_TLS) : ConfigFactory.empty())
                 .withFallback(ConsensusOptions.smallInMemory(given))
+                .withFallback(consensusOptions.backupDefaults(known))
                 .withFallback(defaults)
                 .withFallback(ConfigFactory.parseResources("io/murmuration/agent/node.conf"))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())

@@ -1,7 +1,9 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.membership.member.MembershipView;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +11,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Readiness for consensus: the group has a leader with a majority, and this node has applied what
- * was committed when it started. A client needs only the leader.
+ * was committed when it started. A client needs only the leader. So does a transient node without
+ * a replica, if its heap would hold the store.
  */
 final class ConsensusReadiness {
 
@@ -38,7 +41,20 @@ final class ConsensusReadiness {
             String why = store.waiting();
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
         }
+        if (isTransientClient() && store.waiting().isEmpty()) {
+            wanted = 0; // it stays ready when it gets a replica
+            return Optional.empty();
+        }
         return store.isClient() ? Optional.empty() : behind(store, leader.get());
+    }
+
+    private boolean isTransientClient() {
+        MembershipView view = node.view();
+        return view.member(view.self())
+                .flatMap(NodeAdvertisement::of)
+                .filter(own ->
+                        own.isTransient() && own.state() == NodeAdvertisement.State.INITIALISED && own.replicaId() == 0)
+                .isPresent();
     }
 
     private Optional<String> behind(ManagedStore store, GroupStatus leader) throws InterruptedException {

@@ -1,0 +1,177 @@
+package io.murmuration.consensus.autopilot;
+
+import io.murmuration.consensus.autopilot.DecommissionPlan.Deed;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Silence;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.machine.FeatureLevel;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Decides how long a node that stops waits for its replica of one group to be relieved. The node
+ * advertises that it leaves, and the leader's {@link Autopilot} makes the changes, so that nodes
+ * that leave together take turns. A transient node makes them itself only if the leader does not.
+ *
+ * <p>Each step follows from the leader's latest status. {@link Deed#NOTHING} lets the replica stop,
+ * and {@link Deed#ALONE} makes it the last voter of its group.
+ */
+public final class Departure {
+
+    /** The node asks the leader again after this time. */
+    public static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** A learner stays until gossip has told the leader, which could promote it otherwise. */
+    private static final long HEARD_NANOS = 600_000_000L;
+
+    /** The node gives up when no leader has answered for this long. */
+    private static final long LEADERLESS_NANOS = 5_000_000_000L;
+
+    /** A node that is expected back loses nothing if it gives up sooner. */
+    private static final long LEADERLESS_LASTING_NANOS = 1_000_000_000L;
+
+    /** After its patience, a transient node has this long to remove its replica itself. */
+    private static final long OWN_STEPS_NANOS = 2_000_000_000L;
+
+    private static final Step STOP = new Step(Deed.NOTHING, 0);
+
+    private final long replica;
+    private final boolean isTransient;
+    private final long beganNanos;
+    private final long untilNanos;
+    private final Silence silence = new Silence(Duration.ofSeconds(1));
+    private long answeredNanos;
+
+    /** The leader's last entry when it first seemed that the replica may stop; 0 = it may not. */
+    private long settledIndex;
+
+    private String why = "";
+    private boolean removed;
+
+    /** @param patienceNanos for how long it waits for other nodes */
+    public Departure(long replica, boolean isTransient, long nowNanos, long patienceNanos) {
+        this.replica = replica;
+        this.isTransient = isTransient;
+        beganNanos = nowNanos;
+        answeredNanos = nowNanos;
+        untilNanos = nowNanos + patienceNanos;
+    }
+
+    /** Returns what the node waits for, or why it gave up; empty after a handover. */
+    public String why() {
+        return why;
+    }
+
+    /** Returns whether the leader has confirmed that the replica is no longer in the group. */
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    /** No leader has answered. Returns the next step. */
+    public Step unanswered(long nowNanos) {
+        why = "no leader answers";
+        long most = isTransient ? LEADERLESS_NANOS : LEADERLESS_LASTING_NANOS;
+        return nowNanos - answeredNanos >= most || isOver(nowNanos) ? STOP : new Step(Deed.WAIT, 0);
+    }
+
+    /**
+     * Returns the next step.
+     *
+     * @param status of the leader, taken after a linearizable read
+     * @param group that status, with the members as this node sees them
+     * @param paused whether the autopilot is paused
+     */
+    public Step next(GroupStatus status, GroupView group, Fleet fleet, boolean paused, long nowNanos) {
+        answeredNanos = nowNanos;
+        why = "";
+        ReplicaInfo own = group.replica(replica);
+        removed = own == null;
+        Step step;
+        if (own == null) {
+            step = STOP;
+        } else if (isTransient) {
+            step = forGood(status, group, fleet, paused || isOld(status), nowNanos);
+        } else {
+            step = paused || isOld(status) ? STOP : expectedBack(group, own, nowNanos);
+        }
+        if (step.deed() != Deed.NOTHING) {
+            settledIndex = 0;
+            return step.deed() != Deed.ALONE && isOver(nowNanos) ? STOP : step;
+        }
+        // A joint configuration needs its former voters until the entry that ends it is applied.
+        boolean settled = settledIndex != 0 && status.appliedIndex() >= settledIndex;
+        settledIndex = settledIndex == 0 ? status.lastIndex() : settledIndex;
+        return settled || isOver(nowNanos) ? STOP : waitFor("the group completes a change");
+    }
+
+    private boolean isOver(long nowNanos) {
+        return nowNanos - untilNanos >= (isTransient ? OWN_STEPS_NANOS : 0);
+    }
+
+    /** Returns whether the leader runs a release that does not relieve nodes. */
+    private static boolean isOld(GroupStatus status) {
+        return status.replicas().stream()
+                .map(ReplicaStatus::address)
+                .anyMatch(each -> each.replica() == status.leader() && each.level() < FeatureLevel.HANDOVER);
+    }
+
+    private Step expectedBack(GroupView group, ReplicaInfo own, long nowNanos) {
+        if (!own.voter()) {
+            return nowNanos - beganNanos < HEARD_NANOS ? waitFor("the leader learns that this node leaves") : STOP;
+        }
+        if (group.isSurplus(own)) {
+            return waitFor("this node becomes a learner");
+        }
+        List<ReplicaInfo> heirs = group.heirsOf(own);
+        return heirs.isEmpty() ? STOP : waitFor(heirs.get(0).name() + " takes the place of this node");
+    }
+
+    private Step forGood(GroupStatus status, GroupView group, Fleet fleet, boolean byItself, long nowNanos) {
+        boolean late = nowNanos - untilNanos >= 0;
+        List<ReplicaInfo> voters =
+                group.replicaInfos().stream().filter(ReplicaInfo::voter).toList();
+        boolean only = voters.size() == 1 && voters.get(0).replica() == replica;
+        List<ReplicaInfo> heirs = group.heirsOf(voters.get(0));
+        if (only && (late || (heirs.isEmpty() && group.coming() == 0))) {
+            return late ? new Step(Deed.ALONE, 0) : afterOthers(fleet, status.clusterId());
+        }
+        if (late || (byItself && !(only && heirs.isEmpty()))) {
+            Step step = DecommissionPlan.next(
+                    status, new Leaver(replica, true, new TreeSet<>()), silence.gone(status, nowNanos));
+            why = "this node removes its replica";
+            return switch (step.deed()) {
+                case PROMOTE ->
+                    heirs.isEmpty() ? step : new Step(Deed.PROMOTE, heirs.get(0).replica());
+                case TRANSFER, REMOVE -> step;
+                default -> new Step(Deed.WAIT, 0);
+            };
+        }
+        return waitFor(
+                heirs.isEmpty() && group.coming() > 0
+                        ? "another instance gets a replica, to take the place of this one"
+                        : "the leader removes the replica of this node");
+    }
+
+    /** The last voter serves the instances that stop with it, until they have ended. */
+    private Step afterOthers(Fleet fleet, long cluster) {
+        for (Fleet.Instance each : fleet.instances()) {
+            if (each.member().isLive()
+                    && each.advertisement().clusterId() == cluster
+                    && (each.stage() == Stage.LEAVING || each.stage() == Stage.OUT)
+                    && !each.name().equals(fleet.self())) {
+                return waitFor("this node is the last voter, and serves " + each.name() + " until that has ended");
+            }
+        }
+        return new Step(Deed.ALONE, 0);
+    }
+
+    private Step waitFor(String what) {
+        why = what;
+        return new Step(Deed.WAIT, 0);
+    }
+}

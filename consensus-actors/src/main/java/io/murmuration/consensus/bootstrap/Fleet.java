@@ -1,0 +1,97 @@
+package io.murmuration.consensus.bootstrap;
+
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.State;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MembershipView;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members that take part in consensus, as one node sees them.
+ *
+ * @param self the name of that node
+ * @param instances ordered by name, including those that are dead or have left
+ */
+public record Fleet(String self, List<Instance> instances) {
+
+    /** The tag of a member that names its failure zone: a rack, a data centre, a cloud zone. */
+    public static final String ZONE_TAG = "zone";
+
+    /** The tag of a member that says whether it may vote: {@code no} if not. */
+    public static final String VOTER_TAG = "voter";
+
+    /** A member with what it advertises. */
+    public record Instance(Member member, NodeAdvertisement advertisement) {
+
+        public String name() {
+            return member.name();
+        }
+
+        public String zone() {
+            return zoneOf(member);
+        }
+
+        public Stage stage() {
+            return advertisement.stage();
+        }
+
+        /** Returns whether it is a live transient node that stays, and may hold a replica. */
+        public boolean isEligible() {
+            return member.isLive() && advertisement.isTransient() && stage() == Stage.STAYING && mayVote(member);
+        }
+
+        /** Returns whether it belongs to that cluster, or to none yet. */
+        public boolean isFor(long cluster) {
+            return advertisement.state() != State.INITIALISED || advertisement.clusterId() == cluster;
+        }
+
+        /** Returns whether it has a replica of that cluster, or is one of its founders. */
+        public boolean holds(long cluster) {
+            return advertisement.clusterId() == cluster && advertisement.replicaId() != 0;
+        }
+    }
+
+    public Fleet {
+        instances = List.copyOf(instances);
+    }
+
+    public static Fleet of(MembershipView view) {
+        List<Instance> instances = new ArrayList<>();
+        for (Member member : view.members()) {
+            NodeAdvertisement.of(member).ifPresent(said -> instances.add(new Instance(member, said)));
+        }
+        return new Fleet(view.self(), instances);
+    }
+
+    public static String zoneOf(Member member) {
+        return member.tags().values().getOrDefault(ZONE_TAG, "");
+    }
+
+    public static boolean mayVote(Member member) {
+        return !member.tags().values().getOrDefault(VOTER_TAG, "").equals("no");
+    }
+
+    /** Returns the instance of that name; null if there is none. */
+    public @Nullable Instance named(String name) {
+        for (Instance each : instances) {
+            if (each.name().equals(name)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether a live member says that it leaves. */
+    public boolean isAnyLeaving() {
+        return instances.stream().anyMatch(each -> each.member().isLive() && each.stage() == Stage.LEAVING);
+    }
+
+    /** Returns whether the last voter of that cluster has said that it never serves again. */
+    public boolean hasEnded(long cluster) {
+        return instances.stream()
+                .anyMatch(each ->
+                        each.stage() == Stage.ENDED && each.advertisement().clusterId() == cluster);
+    }
+}

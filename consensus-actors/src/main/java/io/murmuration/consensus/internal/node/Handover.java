@@ -1,0 +1,233 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.GroupAdmin;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.autopilot.AbsenceTracker;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
+import io.murmuration.consensus.autopilot.Departure;
+import io.murmuration.consensus.autopilot.Goal;
+import io.murmuration.consensus.autopilot.GroupView;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.membership.member.MembershipView;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits until the replicas of a node that leaves are relieved, as {@link Departure} says: that of
+ * the store, and on a transient node then those of applications. Only the node's actor uses it.
+ */
+final class Handover {
+
+    /** The node. {@link #execute} runs work in its actor, and may be called on any thread. */
+    interface Node extends Executor {
+
+        /** Returns its replicas; null while it changes its cluster. */
+        @Nullable
+        ReplicaHost hosts();
+
+        MembershipView members();
+
+        /** Advertises how far the node has come. */
+        void leaves(Stage stage);
+    }
+
+    /** What has become of the replica of the store. */
+    enum Outcome {
+        /** It is still in its group, as a voter or a learner. */
+        STAYS,
+        /** It was removed, or there was none. */
+        OUT,
+        /** It is the only voter, and no other node can take over. */
+        LAST
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+
+    /** Reasons for waiting that end sooner are not logged. */
+    private static final long LOGGED_AFTER_NANOS = 1_000_000_000L;
+
+    private final Node node;
+    private final Goal goal;
+    private final Timing timing;
+    private final long untilNanos;
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private boolean awaited;
+    private int groups;
+
+    /** @param patience for how long the node waits for others */
+    Handover(Node node, Goal goal, Timing timing, Duration patience) {
+        this.node = node;
+        this.goal = goal;
+        this.timing = timing;
+        untilNanos = timing.nowNanos() + patience.toNanos();
+    }
+
+    void begin() {
+        node.leaves(Stage.LEAVING);
+        leaveStore();
+    }
+
+    /** The node needs the store no longer. Until now, a last voter would still hand over. */
+    CompletableFuture<Outcome> await() {
+        awaited = true;
+        return outcome;
+    }
+
+    /** Ends the handover where it is. Returns its outcome. */
+    Outcome end() {
+        outcome.complete(Outcome.STAYS);
+        return outcome.join();
+    }
+
+    private void leaveStore() {
+        ReplicaHost hosts = node.hosts();
+        HostedReplica store = hosts == null ? null : hosts.hosted(Coordination.STORE);
+        if (outcome.isDone()) {
+            return;
+        }
+        if (hosts != null && store != null && (goal.isTransient() || store.hasLearners())) {
+            new Wait(hosts, store).look();
+        } else if (hosts == null || !goal.isTransient() || hosts.hasLostStore()) {
+            outcome.complete(Outcome.STAYS);
+        } else if (awaited || hosts.replicaId() != 0) {
+            leaveGroups(hosts);
+        } else {
+            // A founding that is under way may still give this node a replica.
+            later(this::leaveStore);
+        }
+    }
+
+    private void leaveGroups(ReplicaHost hosts) {
+        node.leaves(Stage.OUT);
+        List<HostedReplica> others = hosts.groupsOfApplications();
+        groups = others.size();
+        if (groups == 0) {
+            outcome.complete(Outcome.OUT);
+        }
+        others.forEach(each -> new Wait(hosts, each).look());
+    }
+
+    private void later(Runnable work) {
+        timing.after(Departure.PAUSE, () -> node.execute(work));
+    }
+
+    /** The wait of one replica. */
+    private final class Wait {
+
+        private final ReplicaHost hosts;
+        private final HostedReplica replica;
+        private final boolean isStore;
+        private final GroupAdmin admin;
+        private final Kv kv;
+        private final Departure departure;
+        private String reason = "";
+        private String logged = "";
+        private long sinceNanos;
+
+        Wait(ReplicaHost hosts, HostedReplica replica) {
+            this.hosts = hosts;
+            this.replica = replica;
+            isStore = replica.replicated == null;
+            admin = new GroupAdmin(hosts.calls(replica.name).within(ANSWER));
+            GroupClient store = hosts.calls(Coordination.STORE).within(ANSWER);
+            kv = new Kv(store);
+            long now = timing.nowNanos();
+            departure = new Departure(replica.replica, goal.isTransient(), now, Math.max(0, untilNanos - now));
+        }
+
+        void look() {
+            kv.get(GroupAdmin.AUTOPILOT_PAUSED).whenComplete((paused, failure) -> {
+                if (failure != null) {
+                    node.execute(() -> looked(null, false));
+                } else {
+                    admin.status()
+                            .whenComplete((status, none) -> node.execute(() -> looked(status, paused.isPresent())));
+                }
+            });
+        }
+
+        private void looked(@Nullable GroupStatus status, boolean paused) {
+            if (outcome.isDone()) {
+                return;
+            }
+            long now = timing.nowNanos();
+            MembershipView view = node.members();
+            Step step = status == null
+                    ? departure.unanswered(now)
+                    : departure.next(
+                            status,
+                            GroupView.of(status, view, new AbsenceTracker(), goal, isStore),
+                            isStore ? Fleet.of(view) : new Fleet(view.self(), List.of()),
+                            paused,
+                            now);
+            switch (step.deed()) {
+                case NOTHING -> relieved();
+                case ALONE -> alone();
+                case PROMOTE -> again(admin.promote(step.replica()));
+                case TRANSFER -> again(admin.transfer(step.replica()));
+                case REMOVE -> again(admin.remove(step.replica()));
+                case ASK, WAIT -> {
+                    log(now);
+                    later(this::look);
+                }
+            }
+        }
+
+        private void again(CompletionStage<Void> change) {
+            change.whenComplete((done, failure) -> later(this::look));
+        }
+
+        private void log(long now) {
+            if (!departure.why().equals(reason)) {
+                reason = departure.why();
+                sinceNanos = now;
+            } else if (!reason.equals(logged) && now - sinceNanos >= LOGGED_AFTER_NANOS) {
+                logged = reason;
+                LOG.info("waiting to leave: group={} reason={}", replica.name, reason);
+            }
+        }
+
+        private void relieved() {
+            if (!departure.isRemoved() && !departure.why().isEmpty()) {
+                LOG.warn("this node leaves without a handover: group={} reason={}", replica.name, departure.why());
+            }
+            if (!isStore) {
+                leftGroup();
+            } else if (goal.isTransient() && departure.isRemoved()) {
+                hosts.release(replica);
+                leaveGroups(hosts);
+            } else {
+                outcome.complete(Outcome.STAYS);
+            }
+        }
+
+        private void alone() {
+            if (!isStore) {
+                LOG.warn("no other instance runs this group, so its state ends with this one: group={}", replica.name);
+                leftGroup();
+            } else if (awaited) {
+                outcome.complete(Outcome.LAST);
+            } else {
+                later(this::look);
+            }
+        }
+
+        private void leftGroup() {
+            if (--groups == 0) {
+                outcome.complete(Outcome.OUT);
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.CoordinationSettings;
+import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.Acceptance.Origin;
+import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.internal.backup.TransientBackups;
+import io.murmuration.consensus.internal.backup.TransientBackups.Best;
+import io.murmuration.consensus.internal.backup.TransientFounding;
+import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.log.LogSettings;
+import io.murmuration.consensus.log.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a transient node does with its directory and the backup folder when a cluster begins and
+ * ends. All calls block.
+ */
+final class TransientStorage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransientStorage.class);
+
+    private final NodeDirectory directory;
+    private final LogSettings log;
+    private final @Nullable TransientBackups backups;
+    private volatile Optional<Best> best = Optional.empty();
+
+    TransientStorage(CoordinationSettings settings, String cluster, NodeDirectory directory) {
+        this.directory = directory;
+        log = directory.isInHeap()
+                ? settings.raft().log().inHeap()
+                : settings.raft().log();
+        CoordinationSettings.Backups wanted = settings.backups();
+        backups = wanted.dir().isEmpty() ? null : new TransientBackups(Path.of(wanted.dir()), cluster, wanted.keep());
+    }
+
+    /**
+     * Returns what a cluster would begin with.
+     *
+     * @throws IOException if the folder or its best backup cannot be used
+     */
+    Origin origin(long wallMicros) throws IOException {
+        if (backups != null) {
+            backups.checkWritable();
+            best = backups.best();
+        }
+        return best.map(found -> new Origin(wallMicros, found.name(), found.isFinal()))
+                .orElse(new Origin(wallMicros, "", false));
+    }
+
+    /** Stores an acceptance in the place of an earlier one. */
+    void accept(Acceptance acceptance) {
+        if (!directory.standing().equals(new Standing.Accepted(acceptance))) {
+            directory.discard();
+            directory.storeAcceptance(acceptance);
+        }
+    }
+
+    /** Creates the logs of a founder. The proposer also restores the groups of applications. */
+    void found(Acceptance acceptance, String node) throws IOException {
+        Origin origin = Objects.requireNonNull(acceptance.origin());
+        TransientBackups folder = origin.backup().isEmpty() ? null : backups;
+        if (folder == null && !origin.backup().isEmpty()) {
+            throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
+        }
+        accept(acceptance);
+        if (folder != null) {
+            folder.foundedFrom(origin.backup());
+        }
+        new TransientFounding(
+                        acceptance.clusterId(),
+                        acceptance.replicas(),
+                        origin.startMicros(),
+                        folder == null ? null : () -> folder.open(origin.backup()),
+                        origin.isFinal())
+                .found(
+                        directory,
+                        log,
+                        acceptance.replicaOf(node),
+                        acceptance.proposer().equals(node));
+        logOrigin(origin);
+    }
+
+    private void logOrigin(Origin origin) {
+        if (origin.backup().isEmpty()) {
+            LOG.info("cluster founded with an empty store: backups={}", backups == null ? "off" : "none found");
+        } else if (origin.isFinal()) {
+            LOG.info("cluster founded from a final backup: file={}", origin.backup());
+        } else {
+            Instant now = Instant.ofEpochMilli(origin.startMicros() / 1_000);
+            LOG.warn(
+                    "cluster founded from a backup that is not final, so later writes are lost: file={} age={}",
+                    origin.backup(),
+                    best.filter(found -> found.name().equals(origin.backup()))
+                            .map(found -> Duration.between(found.taken(), now).toSeconds() + " s")
+                            .orElse("unknown"));
+        }
+    }
+
+    /**
+     * Ends the cluster of its last voter, whose logs are closed. The backup becomes final only when
+     * the directory can no longer serve.
+     *
+     * @return false if the backup was not written: the directory then keeps the store
+     */
+    boolean end(Backup last) {
+        TransientBackups folder = backups;
+        if (folder == null) {
+            directory.discard();
+            LOG.warn(
+                    "the store ends with this instance, its last voter: set murmuration.consensus.backup.dir to keep it");
+            return true;
+        }
+        Path file;
+        try {
+            file = folder.save(last);
+        } catch (IOException e) {
+            LOG.error(
+                    "final backup failed, so the store stays in {}: reason={}", directory.place(), FileErrors.text(e));
+            return false;
+        }
+        directory.discard();
+        try {
+            folder.markFinal(file);
+            LOG.info("final backup written: file={} revision={}", file, last.revision());
+        } catch (IOException e) {
+            LOG.warn("the last backup is whole, but not marked as final: file={} reason={}", file, FileErrors.text(e));
+        }
+        return true;
+    }
+}
