@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientCore {
 
+    /** Ends the error of a call of {@link #askAt} that has failed while the port refused. */
+    public static final String PORT_REFUSES = "; no process listens there";
+
     private static final byte[] NOTHING = {};
 
     private final ClientSettings settings;
@@ -291,6 +294,11 @@ public final class ClientCore {
      */
     public void foreign(String endpoint, String why) {
         requestRetrier.leaderTracker().endpoint(endpoint).foreign = why;
+    }
+
+    /** Notes whether the last connection to an endpoint has failed because no process listens. */
+    public void portRefuses(String endpoint, boolean refuses) {
+        requestRetrier.leaderTracker().endpoint(endpoint).refuses = refuses;
     }
 
     /** Says what this node waits for before it takes part in a cluster; empty = nothing. */

@@ -170,6 +170,7 @@ final class LeaderTracker {
         endpoint.failures = 0;
         endpoint.probe = null;
         endpoint.foreign = "";
+        endpoint.refuses = false;
     }
 
     /**
@@ -273,6 +274,9 @@ final class LeaderTracker {
 
         /** Its refusal if it belongs to another cluster; else empty. */
         String foreign = "";
+
+        /** Whether no process listened there at the last attempt. */
+        boolean refuses;
 
         /** The one call that tests whether it is reachable again. */
         @Nullable

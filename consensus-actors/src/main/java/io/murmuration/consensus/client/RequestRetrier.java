@@ -464,6 +464,8 @@ final class RequestRetrier {
         if (!lostMajority.isEmpty() && call.route != Call.Route.FIXED) {
             why = (reason == Reason.NO_QUORUM ? "no quorum: " : "") + lostMajority + "; " + late;
         }
+        Endpoint fixed = call.fixedEndpoint == null ? null : leaderTracker.find(call.fixedEndpoint);
+        why += fixed != null && fixed.refuses ? ClientCore.PORT_REFUSES : "";
         return new CoordinationException(call.mayBeDone() ? Outcome.UNKNOWN : Outcome.NOT_DONE, reason, why, 0);
     }
 

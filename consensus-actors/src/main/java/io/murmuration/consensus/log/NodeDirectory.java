@@ -42,6 +42,9 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String ACCEPTANCE = "acceptance";
     private static final String IDENTITY = "identity";
     private static final String NAME = "name";
+    /** In the folder {@code node} of a successor: all its files are written. */
+    private static final String COMPLETE = "complete";
+
     private static final Pattern GROUP = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
 
     private final NodeStorage place;
@@ -57,6 +60,7 @@ public final class NodeDirectory implements AutoCloseable {
     private long crashedHolder;
     private boolean held;
     private boolean closed;
+    private boolean replacing;
 
     private NodeDirectory(NodeStorage place) {
         this.place = place;
@@ -410,7 +414,8 @@ public final class NodeDirectory implements AutoCloseable {
 
     /**
      * Replaces the present logs by those in {@link #successorDisk}. The former files are kept. The
-     * node is another replica of another cluster from now on. All logs must be closed.
+     * node is another replica of another cluster from now on. All logs must be closed. After
+     * a crash the directory has the former files, or the next opening finishes the replacement.
      *
      * @return where the former files are kept
      */
@@ -421,14 +426,10 @@ public final class NodeDirectory implements AutoCloseable {
                 NodeFile.write(next, NAME, recorded.getBytes(StandardCharsets.UTF_8));
             }
             NodeFile.write(next, IDENTITY, identity(clusterId, replicaId));
-            for (String folder : List.of(GROUPS, NODE)) {
-                if (place.has(folder)) {
-                    place.move(folder, successor);
-                }
-            }
-            for (String folder : List.of(NODE, GROUPS)) {
-                place.moveOut(folder, successor + NEXT.substring(0, NEXT.length() - 1));
-            }
+            replacing = true;
+            NodeFile.write(next, COMPLETE, new byte[0]);
+            moveIn(successor);
+            replacing = false;
             standing = new Standing.Initialised(clusterId, replicaId);
             String kept = successor;
             successor = "";
@@ -441,10 +442,45 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /** Swaps the files, or those that are left. The folder that says so moves last. */
+    private void moveIn(String aside) throws IOException {
+        for (String folder : List.of(GROUPS, NODE)) {
+            if (place.has(aside + NEXT + folder)) {
+                if (place.has(folder)) {
+                    place.move(folder, aside);
+                }
+                place.moveOut(folder, aside + NEXT.substring(0, NEXT.length() - 1));
+            }
+        }
+    }
+
+    /** Finishes a {@link #replace} that a crash has interrupted. */
+    private void finishReplacement() throws IOException {
+        for (int number = 1; place.has(ASIDE + number); number++) {
+            if (isComplete(ASIDE + number)) {
+                moveIn(ASIDE + number);
+            }
+        }
+    }
+
+    private boolean isComplete(String aside) throws IOException {
+        String next = aside + NEXT + NODE;
+        return place.has(next) && place.folder(next).list().contains(COMPLETE);
+    }
+
+    /** Returns whether {@link #replace} has failed halfway: only a new opening repairs that. */
+    public boolean isHalfReplaced() {
+        return replacing;
+    }
+
     /** Removes the logs in {@link #successorDisk} that have not replaced the present ones. */
     public void giveUpSuccessor() {
         String made = successor + NEXT + GROUPS;
         try {
+            if (replacing) {
+                // The next opening needs them.
+                return;
+            }
             for (String group : !successor.isEmpty() && place.has(made) ? place.namesIn(made) : List.<String>of()) {
                 Disk disk = place.folder(made + "/" + group);
                 for (String name : disk.list()) {
@@ -530,6 +566,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     private void load() throws IOException {
+        finishReplacement();
         try {
             standing = read();
         } catch (DamagedLogException e) {

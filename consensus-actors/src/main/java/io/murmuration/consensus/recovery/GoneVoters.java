@@ -13,7 +13,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ public final class GoneVoters {
     private final Map<Long, String> fates = new TreeMap<>();
     /** Where live members publish the voters, by replica id. */
     private final Map<Long, String> published = new TreeMap<>();
+
+    /** Voters whose ports have refused: a single survivor cannot declare a member dead. */
+    private final Set<Long> refusing = new TreeSet<>();
 
     private final long cluster;
     private List<ReplicaAddress> voters = List.of();
@@ -97,9 +102,22 @@ public final class GoneVoters {
         fates.merge(voter.replica(), left ? LEFT : DIED, (before, now) -> before.equals(DIED) ? DIED : now);
     }
 
-    /** Notes what the replicas at these endpoints have answered. */
-    public void surveyed(Collection<String> asked, Survey survey) {
+    /**
+     * Notes what the replicas at these endpoints have answered.
+     *
+     * @param refused those of them at which no process listens
+     */
+    public void surveyed(Collection<String> asked, Collection<String> refused, Survey survey) {
         survey.bestInformed().ifPresent(this::learn);
+        // Only somebody who would have heard a goodbye can tell that there was none.
+        boolean informed = view != null || !survey.answers().isEmpty();
+        for (ReplicaAddress voter : voters) {
+            if (survey.hasAnswered(voter.replica()) || survey.hasLeader()) {
+                refusing.remove(voter.replica());
+            } else if (informed && refused.contains(endpointOf(voter))) {
+                refusing.add(voter.replica());
+            }
+        }
         List<ReplicaAddress> missing = voters.stream()
                 .filter(voter -> !survey.hasAnswered(voter.replica()))
                 .filter(voter -> asked.contains(endpointOf(voter)) || fates.containsKey(voter.replica()))
@@ -114,8 +132,9 @@ public final class GoneVoters {
         if (status.appliedIndex() >= knownAtIndex) {
             knownAtIndex = status.appliedIndex();
             voters = Survey.votersOf(status);
-            fates.keySet()
-                    .retainAll(voters.stream().map(ReplicaAddress::replica).toList());
+            List<Long> ids = voters.stream().map(ReplicaAddress::replica).toList();
+            fates.keySet().retainAll(ids);
+            refusing.retainAll(ids);
         }
         MembershipView own = view;
         if (own != null) {
@@ -147,7 +166,8 @@ public final class GoneVoters {
         List<String> each = new ArrayList<>();
         for (ReplicaAddress voter : gone) {
             String name = voter.node().isEmpty() ? "replica " + Long.toHexString(voter.replica()) : voter.node();
-            each.add(name + " " + fates.getOrDefault(voter.replica(), SILENT));
+            each.add(name + " "
+                    + fates.getOrDefault(voter.replica(), refusing.contains(voter.replica()) ? DIED : SILENT));
         }
         String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
         String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";

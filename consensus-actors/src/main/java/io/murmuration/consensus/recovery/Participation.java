@@ -9,7 +9,7 @@ package io.murmuration.consensus.recovery;
  */
 public final class Participation {
 
-    /** A hold that is not renewed ends after this time, so that a failed recovery blocks nothing. */
+    /** A hold that is not renewed ends after this time, so a failed recovery blocks nothing. */
     public static final long HOLD_NANOS = 5_000_000_000L;
 
     /** The new cluster of the last recovery that has reached this node; 0 = none has. */

@@ -1,8 +1,8 @@
 package io.murmuration.consensus.wire;
 
 import io.murmuration.consensus.recovery.Lineage;
+import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +17,8 @@ public final class Handshake {
     /** Part of every refusal because of the cluster; the node that connects looks for it. */
     private static final String WRONG_CLUSTER = "wrong cluster";
 
-    private static final Pattern RECOVERED =
-            Pattern.compile(WRONG_CLUSTER + " id: [0-9a-f]+ was recovered as ([0-9a-f]{1,16})\\b");
+    /** Precedes the id of the later cluster in a refusal; a comma follows the id. */
+    private static final String RECOVERED_AS = " was recovered as ";
 
     private final String cluster;
     private final String node;
@@ -53,10 +53,11 @@ public final class Handshake {
 
     /** Returns the recovered clusters that the refusals in a text name. */
     public static List<Long> clustersIn(String why) {
-        return RECOVERED
-                .matcher(why)
-                .results()
-                .map(found -> Long.parseUnsignedLong(found.group(1), 16))
+        return Arrays.stream(why.split(RECOVERED_AS))
+                .skip(1)
+                .map(rest -> rest.split(",", 2)[0])
+                .filter(id -> id.matches("[0-9a-f]{1,16}"))
+                .map(id -> Long.parseUnsignedLong(id, 16))
                 .toList();
     }
 
@@ -115,7 +116,7 @@ public final class Handshake {
         }
         boolean isLater = Lineage.continues(clusterId, otherId);
         if (isLater || Lineage.continues(otherId, clusterId)) {
-            return WRONG_CLUSTER + " id: " + Long.toHexString(isLater ? otherId : clusterId) + " was recovered as "
+            return WRONG_CLUSTER + " id: " + Long.toHexString(isLater ? otherId : clusterId) + RECOVERED_AS
                     + Long.toHexString(isLater ? clusterId : otherId) + ", and one of the two nodes has not followed";
         }
         return WRONG_CLUSTER + " id: cluster '" + cluster + "' was bootstrapped twice: one node belongs to cluster id "

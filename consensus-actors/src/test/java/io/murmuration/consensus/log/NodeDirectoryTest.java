@@ -49,6 +49,33 @@ class NodeDirectoryTest {
         }
     }
 
+    /** The moves are those of {@code replace}, in its order. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aReplacementThatACrashInterruptedIsFinished(int movesMissing) throws IOException {
+        try (NodeDirectory directory = open()) {
+            found(directory.logDisk("store")).close();
+            directory.found(0xc1, 0xa);
+            found(directory.successorDisk("next-store")).close();
+            directory.replace(0xc2, 0xa);
+        }
+        String[][] moves = {
+            {"groups", "aside-1/groups"}, {"aside-1/next/groups", "groups"},
+            {"node", "aside-1/node"}, {"aside-1/next/node", "node"}
+        };
+        Files.createDirectories(data().resolve("aside-1/next"));
+        for (int i = moves.length - 1; i >= moves.length - movesMissing; i--) {
+            Files.move(data().resolve(moves[i][1]), data().resolve(moves[i][0]));
+        }
+
+        try (NodeDirectory directory = open()) {
+            assertThat(directory.standing()).isEqualTo(new Standing.Initialised(0xc2, 0xa));
+            assertThat(directory.groups()).containsExactly("next-store");
+            assertThat(data().resolve("aside-1/groups/store")).isNotEmptyDirectory();
+            assertThat(data().resolve("aside-1/next")).doesNotExist();
+        }
+    }
+
     @Test
     void anAcceptanceOrIdentityIsNeverReplaced() {
         try (NodeDirectory directory = open()) {

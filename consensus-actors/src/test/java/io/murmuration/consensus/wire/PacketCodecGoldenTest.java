@@ -84,6 +84,7 @@ class PacketCodecGoldenTest {
                 boolean isLater = packet instanceof Packet.Report
                         || (packet instanceof Packet.Ask ask
                                 && (ask.request() instanceof Request.AsUser
+                                        || ask.request() instanceof Request.Recover
                                         || ask.request() instanceof Request.Decommission));
                 if (!isLater) {
                     sum.update(encode(packet));

@@ -73,6 +73,7 @@ final class RandomPackets {
                         new Caller("ann", Long.toHexString(number()), "10.0.0.9"),
                         new Request.CloseSession(number(), number()))));
         packets.add(new Packet.Ask(number(), new Request.Decommission(number())));
+        packets.add(new Packet.Ask(number(), new Request.Recover(number(), Request.Recover.Step.FOUND, number())));
         return packets;
     }
 

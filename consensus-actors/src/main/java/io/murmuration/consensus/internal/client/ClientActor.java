@@ -137,7 +137,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     record Answers(String endpoint, List<Packet> packets) implements Command {}
 
     /** An endpoint cannot be reached. */
-    record Lost(String endpoint, String why) implements Command {}
+    record Lost(String endpoint, boolean refused, String why) implements Command {}
 
     /**
      * Rejects new requests and ends all sessions of this node, because it shuts down.
@@ -514,6 +514,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             if (foreign) {
                 group.core.foreign(lost.endpoint(), lost.why());
             }
+            group.core.portRefuses(lost.endpoint(), lost.refused());
             // The endpoint may have executed the requests before its process ended.
             group.core.lost(lost.endpoint(), false, lost.why(), now);
         }
@@ -540,7 +541,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
         @Override
         public void unreachable(String endpoint, boolean refused, String why) {
-            self.tell(new Lost(endpoint, why));
+            self.tell(new Lost(endpoint, refused, why));
         }
     }
 

@@ -117,7 +117,8 @@ final class MajorityWatch {
                 replies.failures()
                         .values()
                         .forEach(why -> foreign.addAll(Handshake.clustersIn(String.valueOf(why.getMessage()))));
-                conclude(endpoints, survey);
+                voters.surveyed(endpoints, replies.refused(), survey);
+                conclude(survey);
             } else {
                 survey.bestInformed().ifPresent(voters::learn);
                 askAll();
@@ -125,14 +126,13 @@ final class MajorityWatch {
         });
     }
 
-    private void conclude(Set<String> asked, Survey survey) {
+    private void conclude(Survey survey) {
         last = survey;
         leaderless = !survey.hasLeader();
         if (!member) {
             answering =
                     survey.answers().isEmpty() ? "" : survey.answers().get(0).endpoint();
         }
-        voters.surveyed(asked, survey);
         if (leaderless) {
             pause = SECOND;
         }

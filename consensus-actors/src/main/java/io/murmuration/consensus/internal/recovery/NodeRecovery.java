@@ -58,7 +58,10 @@ public final class NodeRecovery {
         /** Returns where a client that is no member finds replicas; empty for a member. */
         List<String> contacts();
 
-        /** Leaves the cluster without a word, and calls {@code then} when all logs are closed. */
+        /**
+         * Leaves the cluster without a word, and calls {@code then} when all logs are closed. If
+         * that throws, the node takes no more part in consensus.
+         */
         void stopReplicas(Runnable then);
 
         /** Continues as after a start, in that cluster, from what the directory says now. */
@@ -209,7 +212,11 @@ public final class NodeRecovery {
         }
         long successor = view == null ? Lineage.newestAfter(cluster, own.foreign()) : peers().successorOf(cluster);
         if (successor == 0) {
-            tell(own.voters().text());
+            // The voter whose log is being recovered does not answer either.
+            tell(
+                    participation.isHeld(replicas.nowNanos())
+                            ? lostMajority
+                            : own.voters().text());
         } else if (participation.follows(successor, hasLog(own), own.isLeaderless(), replicas.nowNanos())) {
             follow(successor);
         } else if (own.isLeaderless()) {
@@ -387,10 +394,23 @@ public final class NodeRecovery {
                 node.execute(() -> {
                     notFounded = " could not recover its log: " + e.getMessage()
                             + ". Repair that, or stop this node and repeat the command";
-                    startOver(former);
+                    if (directory.isHalfReplaced()) {
+                        giveUp(e.getMessage() + ". Check the disk, and start this node again");
+                    } else {
+                        startOver(former);
+                    }
                 });
             }
         }));
+    }
+
+    /** Lets the node report that it takes no part any more. */
+    private void giveUp(String why) {
+        founding = 0;
+        closed = true;
+        node.stopReplicas(() -> {
+            throw new IllegalStateException(why);
+        });
     }
 
     private static void log(ClusterRecovery.Recovered done) {

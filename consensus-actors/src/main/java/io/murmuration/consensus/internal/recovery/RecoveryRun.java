@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class RecoveryRun {
 
     private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final Duration RENEWAL = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     /** How long the chosen node may be silent, and how long the others may take to follow. */
@@ -48,10 +49,11 @@ final class RecoveryRun {
     private final Supplier<Peers> peers;
     private final CompletableFuture<Recovered> outcome = new CompletableFuture<>();
 
-    private Set<String> held = Set.of();
+    private Set<String> reached = Set.of();
     private Survey.@Nullable Answer chosen;
     private String chosenNode = "";
     private long next;
+    private boolean follows;
     private long progressNanos;
 
     /** @param peers returns what membership shows now */
@@ -76,8 +78,11 @@ final class RecoveryRun {
     private void survey(Collection<String> endpoints, Consumer<Survey> then) {
         replicas.ask(endpoints, Request.DescribeGroup::new, ANSWER, replies -> {
             Survey survey = replies.survey(former);
+            reached = new TreeSet<>(
+                    survey.answers().stream().map(Survey.Answer::endpoint).toList());
             if (survey.hasMajority()) {
-                refuse("a majority of the voters of cluster " + hex(former) + " answers: " + insteadOfRecovery());
+                String why = "a majority of the voters of cluster " + hex(former) + " answers: " + insteadOfRecovery();
+                fail(Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why);
             } else if (!isRefused(replies)) {
                 then.accept(survey);
             }
@@ -93,12 +98,7 @@ final class RecoveryRun {
     }
 
     private void choose(Survey survey) {
-        Set<String> reached = new TreeSet<>();
-        survey.answers().forEach(answer -> reached.add(answer.endpoint()));
-        held = reached;
-        next = peers.get().successorOf(former);
-        if (next != 0) {
-            hold(this::beginToWait);
+        if (followsAnother()) {
             return;
         }
         Survey.Answer best = survey.mostAdvanced().orElse(null);
@@ -113,7 +113,8 @@ final class RecoveryRun {
             if (replies.responses().get(best.endpoint()) instanceof Response.Done done
                     && done.body().length == Long.BYTES) {
                 next = ByteBuffer.wrap(done.body()).getLong();
-                hold(() -> survey(held, again -> confirm(best, again)));
+                replicas.after(RENEWAL, this::renew);
+                hold(() -> survey(reached, again -> confirm(best, again)));
             } else {
                 refuse(chosenNode + " has the most advanced log, but does not answer the request to recover it. If"
                         + " it runs an older release, stop it and use `murmuration raft recover --data DIR` there");
@@ -123,10 +124,7 @@ final class RecoveryRun {
 
     /** Nodes that do not answer are left behind: those of older releases never do. */
     private void hold(Runnable then) {
-        send(held, Step.HOLD, replies -> {
-            held = new TreeSet<>(replies.responses().keySet());
-            then.run();
-        });
+        send(reached, Step.HOLD, replies -> then.run());
     }
 
     private void confirm(Survey.Answer best, Survey again) {
@@ -137,15 +135,14 @@ final class RecoveryRun {
         }
         chosen = now.get();
         progressNanos = replicas.nowNanos();
-        renew();
         found(best.endpoint());
     }
 
     /** Keeps the nodes held, apart from the requests to the chosen one. */
     private void renew() {
         if (!outcome.isDone() && !peers.get().clusters().contains(next)) {
-            replicas.ask(held, id -> new Request.Recover(id, Step.HOLD, next), ANSWER, replies -> {});
-            replicas.after(Duration.ofSeconds(1), this::renew);
+            replicas.ask(reached, id -> new Request.Recover(id, Step.HOLD, next), ANSWER, replies -> {});
+            replicas.after(RENEWAL, this::renew);
         }
     }
 
@@ -214,8 +211,27 @@ final class RecoveryRun {
         return refusal.isPresent();
     }
 
+    /** Ends the recovery, unless another one was faster. */
     private void refuse(String why) {
-        fail(Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why);
+        if (!followsAnother()) {
+            fail(Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why);
+        }
+    }
+
+    /** Holds the nodes for the cluster of another recovery, if membership shows one. */
+    private boolean followsAnother() {
+        long successor = peers.get().successorOf(former);
+        if (successor == 0 || follows) {
+            return false;
+        }
+        follows = true;
+        if (successor != next) {
+            chosen = null;
+            chosenNode = "";
+        }
+        next = successor;
+        hold(this::beginToWait);
+        return true;
     }
 
     private void fail(Outcome done, Reason reason, String why) {

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.recovery;
 
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.client.ClientCore;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -24,6 +25,15 @@ record Replicas(GroupClient store, Executor node) {
 
     /** What the nodes have answered, or why they have not, by their endpoints. */
     record Replies(Map<String, Response> responses, Map<String, CoordinationException> failures) {
+
+        /** Returns the endpoints at which no process listens. */
+        List<String> refused() {
+            return failures.entrySet().stream()
+                    .filter(failure ->
+                            String.valueOf(failure.getValue().getMessage()).endsWith(ClientCore.PORT_REFUSES))
+                    .map(Map.Entry::getKey)
+                    .toList();
+        }
 
         /** Returns the answers of the replicas of this cluster. */
         Survey survey(long cluster) {

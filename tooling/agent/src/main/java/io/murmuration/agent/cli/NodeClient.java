@@ -123,6 +123,11 @@ final class NodeClient {
         return read(path, new Request(method, NOTHING, STORE_MILLIS));
     }
 
+    /** Does the same for work that takes as long as the node makes progress. */
+    JsonNode askPatiently(String method, String path) {
+        return read(path, new Request(method, NOTHING, Integer.MAX_VALUE));
+    }
+
     /** Sends a request with {@code body}, and returns the response. */
     JsonNode send(String method, String path, byte[] body) {
         return read(path, new Request(method, body, STORE_MILLIS));

@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -187,20 +189,23 @@ final class RaftCommand implements Runnable {
 
         @Override
         public final Integer call() {
-            if (!Files.isDirectory(data)) {
-                throw new CommandFailure(ExitCode.USAGE, data + " is not a directory: name the node's data directory");
-            }
-            PrintWriter out = spec.commandLine().getOut();
-            try {
-                out.println(change(data));
-                return ExitCode.OK;
-            } catch (LogRefusedException e) {
-                throw CommandFailure.of(e);
-            } catch (LogException e) {
-                throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
-            } finally {
-                out.flush();
-            }
+            return changeDirectory(data, this::change, spec.commandLine().getOut());
+        }
+    }
+
+    private static int changeDirectory(Path data, Function<Path, String> change, PrintWriter out) {
+        if (!Files.isDirectory(data)) {
+            throw new CommandFailure(ExitCode.USAGE, data + " is not a directory: name the node's data directory");
+        }
+        try {
+            out.println(change.apply(data));
+            return ExitCode.OK;
+        } catch (LogRefusedException e) {
+            throw CommandFailure.of(e);
+        } catch (LogException e) {
+            throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+        } finally {
+            out.flush();
         }
     }
 
@@ -224,23 +229,57 @@ final class RaftCommand implements Runnable {
         }
     }
 
-    /** Makes a one-node cluster from a node's directory. */
+    /** Makes a new cluster of what is left: of the running nodes, or of one directory. */
     @Command(
             name = "recover",
-            description = "Makes a one-node cluster from the directory of a stopped node, when the majority of the "
-                    + "voters is lost for good. The former files are kept.",
+            description = "Makes a new cluster when the majority of the voters is lost for good: with --force from the "
+                    + "running nodes, with --data from the directory of a stopped node. The former files are kept.",
             footer = {
                 "",
-                "If several directories are left, use the one whose last entry has the highest term and, among equal "
-                        + "terms, the highest index: `murmuration log verify DIR` shows both.",
-                "Then start this node, and the others with empty directories."
-            },
-            mixinStandardHelpOptions = true)
-    static final class Recover extends Stopped {
+                "The newest writes may be lost. If the voters still have their directories, start them instead.",
+                "--force is refused while a majority answers. It takes the most advanced log that the node reaches, "
+                        + "and the other nodes follow.",
+                "--data: if several directories are left, use the one whose last entry has the highest term and, among "
+                        + "equal terms, the highest index: `murmuration log verify DIR` shows both. Then start this "
+                        + "node, and the others with empty directories."
+            })
+    static final class Recover extends NodeCommandOptions {
+
+        @Spec
+        private CommandSpec command = CommandSpec.create();
+
+        @Option(names = "--data", paramLabel = "DIR", description = "The data directory of a stopped node.")
+        private @Nullable Path data;
+
+        @Option(names = "--force", description = "Recover the cluster of a running node.")
+        private boolean force;
 
         @Override
-        String change(Path directory) {
+        void check() {
+            if (data == null && !force) {
+                throw usage("a recovery may lose acknowledged writes: add --force to recover at a running node, or "
+                        + "--data DIR for the directory of a stopped one");
+            }
+            for (String option : List.of("--force", "--node", "--http", "--keys", "--run-dir", "--json")) {
+                if (data != null && command.commandLine().getParseResult().hasMatchedOption(option)) {
+                    throw usage(option + " is for a running node, --data for a stopped one: leave one of them out");
+                }
+            }
+        }
+
+        @Override
+        int run() {
+            return data == null ? super.run() : changeDirectory(data, Recover::recover, out());
+        }
+
+        private static String recover(Path directory) {
             return String.join(System.lineSeparator(), RaftText.recovered(ClusterRecovery.recover(directory)));
+        }
+
+        @Override
+        int ask(NodeClient client) {
+            print(client.askPatiently("POST", "/raft/recover?force=true"), RaftText::recoveredRunning);
+            return ExitCode.OK;
         }
     }
 

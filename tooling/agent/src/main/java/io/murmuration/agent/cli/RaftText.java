@@ -17,6 +17,7 @@ final class RaftText {
             String waiting = status.path("waiting").asText();
             lines.add("no replica answers " + status.path("asked").asText()
                     + (waiting.isEmpty() ? "" : ", which is waiting: " + waiting));
+            lines.addAll(lostMajority(status));
             return lines;
         }
         String leader = status.path("leader").asText();
@@ -37,10 +38,45 @@ final class RaftText {
                     active(replica));
         }
         lines.addAll(table.lines());
+        lines.addAll(lostMajority(status));
         if (status.has("autopilot")) {
             lines.addAll(autopilot(status.path("autopilot")));
         }
         return lines;
+    }
+
+    private static List<String> lostMajority(JsonNode status) {
+        return status.has("lost_majority")
+                ? List.of(status.path("lost_majority").asText())
+                : List.of();
+    }
+
+    /** Lists what was recovered at running nodes, and which nodes have followed. */
+    static List<String> recoveredRunning(JsonNode done) {
+        List<String> lines = new ArrayList<>();
+        String clusters = "cluster " + done.path("former_cluster").asText() + " continues as cluster "
+                + done.path("cluster").asText();
+        if (done.has("node")) {
+            lines.add(clusters + ", from the log of " + done.path("node").asText());
+            lines.add("last entry: term " + done.path("term").asText() + ", index "
+                    + done.path("last").asText());
+            lines.add("later writes are missing, although the lost voters may have acknowledged them");
+            lines.add("sessions and leases have ended; a lock that was held is free after the TTL of its session");
+        } else {
+            lines.add(clusters + ", which an earlier recovery has made");
+        }
+        lines.add("in the new cluster: " + names(done.path("nodes")) + "; each keeps its former files in aside-N");
+        if (!done.path("behind").isEmpty()) {
+            lines.add("not followed: " + names(done.path("behind"))
+                    + "; repeat the command there, or start them with empty directories");
+        }
+        return lines;
+    }
+
+    private static String names(JsonNode array) {
+        List<String> names = new ArrayList<>();
+        array.forEach(name -> names.add(name.asText()));
+        return String.join(", ", names);
     }
 
     /** Lists what was recovered, and what may be missing. */

@@ -25,6 +25,9 @@ final class ConsensusReadiness {
     /** The leader's commit index in its first answer, which is not below that of the start. */
     private volatile long wanted = UNKNOWN;
 
+    /** The cluster of that index: a recovered one may have a shorter log. */
+    private volatile long cluster;
+
     ConsensusReadiness(ManagedNode node) {
         this.node = node;
     }
@@ -38,7 +41,8 @@ final class ConsensusReadiness {
         ManagedStore store = known.get();
         Optional<GroupStatus> leader = status(store, "");
         if (leader.isEmpty() || !leader.get().quorum()) {
-            String why = store.waiting();
+            String lost = RaftRoutes.lostMajority(store);
+            String why = lost.isEmpty() ? store.waiting() : lost;
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
         }
         if (isTransientClient() && store.waiting().isEmpty()) {
@@ -58,8 +62,9 @@ final class ConsensusReadiness {
     }
 
     private Optional<String> behind(ManagedStore store, GroupStatus leader) throws InterruptedException {
-        if (wanted == UNKNOWN) {
+        if (wanted == UNKNOWN || cluster != leader.clusterId()) {
             wanted = leader.commitIndex();
+            cluster = leader.clusterId();
         }
         Optional<ReplicaAddress> address = store.address(node.view().self());
         if (address.isEmpty()) {

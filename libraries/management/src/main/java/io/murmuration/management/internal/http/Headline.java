@@ -22,6 +22,7 @@ record Headline(String state, String text, List<String> advice) {
     private static final String OK = "ok";
     private static final String WARN = "warn";
     private static final String BAD = "bad";
+    private static final String NO_LEADER = "The store has no leader: it accepts no writes and grants no locks.";
 
     Headline {
         advice = List.copyOf(advice);
@@ -35,6 +36,14 @@ record Headline(String state, String text, List<String> advice) {
         }
         List<String> dead = named(view, MemberState.DEAD);
         Headline store = group == null ? null : ofStore(group, dead);
+        String lost = group == null ? "" : group.path("lost_majority").asText();
+        if (!lost.isEmpty()) {
+            List<String> advice = new ArrayList<>(List.of(Character.toUpperCase(lost.charAt(0)) + lost.substring(1)));
+            if (view.isolated()) {
+                advice.add("This node hears from no other node: see first whether they run without it.");
+            }
+            return new Headline(BAD, NO_LEADER, advice);
+        }
         if (view.isolated()) {
             boolean writes = store != null && !store.state().equals(BAD);
             return new Headline(
@@ -109,7 +118,7 @@ record Headline(String state, String text, List<String> advice) {
         if (voters == 0 || answering < majority || group.path("leader").asText().isEmpty()) {
             return new Headline(
                     BAD,
-                    "The store has no leader: it accepts no writes and grants no locks.",
+                    NO_LEADER,
                     silent.isEmpty()
                             ? List.of("A majority of its voters must run and reach each other.")
                             : List.of("Start " + names + ": " + majority + " of " + voters

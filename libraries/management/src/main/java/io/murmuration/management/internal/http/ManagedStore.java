@@ -19,6 +19,7 @@ import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.services.Services;
 import java.util.List;
 import java.util.Optional;
@@ -133,6 +134,19 @@ public interface ManagedStore {
     /** Makes a live node remove its replicas from all groups for good. */
     default CompletionStage<Void> decommission(ReplicaAddress node) {
         throw CoordinationException.refused(Reason.UNSUPPORTED, "this node cannot decommission others");
+    }
+
+    /** Returns which voters are gone and what repairs that; empty while a majority answers. */
+    default CompletionStage<String> lostMajority() {
+        return CompletableFuture.completedFuture("");
+    }
+
+    /**
+     * Makes a new cluster of the running nodes, if the user may change the replicas. Without a
+     * majority, the rights count that the nearest replica knows.
+     */
+    default CompletionStage<RecoveryAccess.Recovered> recover() {
+        throw CoordinationException.refused(Reason.UNSUPPORTED, "this node cannot recover a cluster");
     }
 
     /** Returns the latest status of the autopilot. */

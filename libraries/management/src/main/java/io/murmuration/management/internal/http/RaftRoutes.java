@@ -9,6 +9,7 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.membership.member.MemberState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +36,9 @@ final class RaftRoutes {
     private static final long VIEW_MILLIS = 2_000;
     /** For a node that membership takes for dead, as the others would wait for it. */
     private static final long DEAD_MILLIS = 200;
+
+    /** How many replicas are asked if neither this node nor a leader knows the group. */
+    private static final int ANY_MOST = 9;
 
     private final ManagedNode node;
     private final long viewMillis;
@@ -123,6 +128,37 @@ final class RaftRoutes {
         return done("decommissioned", live.get());
     }
 
+    /** Waits as long as the recovery makes progress: it reads and writes the whole store. */
+    static Answer recover(ManagedStore store, Parameters query) throws InterruptedException {
+        boolean forced = query.flag("force");
+        query.refuseOthers();
+        if (!forced) {
+            throw new IllegalArgumentException(
+                    "a recovery may lose acknowledged writes: add force=true if the voters are gone for good");
+        }
+        Recovered done;
+        try {
+            done = store.recover().toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof CoordinationException known ? known : new CompletionException(e.getCause());
+        }
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("former_cluster", StoreJson.hex(done.formerClusterId()));
+        json.put("cluster", StoreJson.hex(done.clusterId()));
+        if (!done.node().isEmpty()) {
+            json.put("node", done.node()).put("term", done.term()).put("last", done.lastIndex());
+        }
+        done.nodes().forEach(json.putArray("nodes")::add);
+        done.behind().forEach(json.putArray("behind")::add);
+        return Answer.json(200, json);
+    }
+
+    /** Returns which voters are gone and what repairs that; empty while a majority answers. */
+    static String lostMajority(ManagedStore store) throws InterruptedException {
+        return within(store.lostMajority().toCompletableFuture().copy().orTimeout(VIEW_MILLIS, TimeUnit.MILLISECONDS))
+                .orElse("");
+    }
+
     static Answer autopilot(ManagedStore store, Parameters query) throws InterruptedException {
         query.refuseOthers();
         return Answer.json(200, report(StoreRoutes.await(store.autopilot())));
@@ -188,6 +224,13 @@ final class RaftRoutes {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("asked", node.view().self()).put("waiting", store.waiting());
         Optional<Views> seen = views(store);
+        boolean works = seen.filter(
+                        views -> views.chief().quorum() && views.chief().leader() != 0)
+                .isPresent();
+        String lost = works ? "" : lostMajority(store);
+        if (!lost.isEmpty()) {
+            json.put("lost_majority", lost);
+        }
         if (seen.isEmpty()) {
             json.putArray("replicas");
             return json;
@@ -253,6 +296,9 @@ final class RaftRoutes {
             first = within(view(store, "", viewMillis));
         }
         if (first.isEmpty()) {
+            first = ofAnyReplica(store);
+        }
+        if (first.isEmpty()) {
             return Optional.empty();
         }
         Map<Long, GroupStatus> own = new TreeMap<>();
@@ -265,6 +311,23 @@ final class RaftRoutes {
             }
         }
         return Optional.of(new Views(chief, own));
+    }
+
+    /** Without a leader, a node that has no replica finds the others through membership only. */
+    private Optional<GroupStatus> ofAnyReplica(ManagedStore store) throws InterruptedException {
+        List<CompletableFuture<GroupStatus>> views = node.view().live().stream()
+                .flatMap(member -> store.address(member.name()).stream())
+                .limit(ANY_MOST)
+                .map(address -> view(store, address.endpoint(), viewMillis))
+                .toList();
+        for (CompletableFuture<GroupStatus> each : views) {
+            Optional<GroupStatus> answer =
+                    within(each).filter(status -> !status.replicas().isEmpty());
+            if (answer.isPresent()) {
+                return answer;
+            }
+        }
+        return Optional.empty();
     }
 
     private List<GroupStatus> askAll(ManagedStore store, GroupStatus group, Set<Long> asked)

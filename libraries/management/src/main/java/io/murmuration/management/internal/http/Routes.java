@@ -183,6 +183,7 @@ final class Routes {
         store("POST", "/raft/add", SMALL, BY_STORE, RaftRoutes::add);
         store("POST", "/raft/decommission", SMALL, BY_STORE, RaftRoutes::decommission);
         store("POST", "/raft/promote", SMALL, BY_STORE, RaftRoutes::promote);
+        store("POST", "/raft/recover", SMALL, BY_HANDLER, RaftRoutes::recover);
         store("POST", "/raft/remove", SMALL, BY_STORE, RaftRoutes::remove);
         store("POST", "/raft/transfer", SMALL, BY_STORE, RaftRoutes::transfer);
         store("GET", "/raft/autopilot", SMALL, BY_STORE, RaftRoutes::autopilot);

@@ -25,6 +25,7 @@ import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.consensus.rights.RightsKeys;
 import io.murmuration.management.internal.http.ManagedStore;
@@ -121,15 +122,18 @@ final class ClusterStore implements ManagedStore {
 
     @Override
     public CompletionStage<Void> requireForBackup() {
-        List<KeyRange> all = List.of(RightsKeys.ALL);
+        return requireWithoutMajority(false, List.of(RightsKeys.ALL));
+    }
+
+    private CompletionStage<Void> requireWithoutMajority(boolean writes, List<KeyRange> ranges) {
         return user != null
                 ? coordination
                         .users()
                         .within(ANSWER)
-                        .require(false, all)
+                        .require(writes, ranges)
                         .exceptionallyCompose(failure -> isDenied(failure)
                                 ? CompletableFuture.failedFuture(failure)
-                                : users().require(OF_THIS_NODE, false, all))
+                                : users().require(OF_THIS_NODE, writes, ranges))
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -243,6 +247,28 @@ final class ClusterStore implements ManagedStore {
     @Override
     public CompletionStage<Void> decommission(ReplicaAddress node) {
         return coordination.admin().within(DEADLINE).decommission(node);
+    }
+
+    @Override
+    public CompletionStage<String> lostMajority() {
+        return coordination.recovery().lostMajority();
+    }
+
+    @Override
+    public CompletionStage<RecoveryAccess.Recovered> recover() {
+        Caller by = user;
+        CompletionStage<Void> allowed = by == null || by.isTrusted()
+                ? CompletableFuture.completedFuture(null)
+                : requireWithoutMajority(true, Area.ADMIN.ranges("raft"));
+        return allowed.whenComplete((nothing, failure) -> {
+                    if (by != null) {
+                        AuditLog.write(
+                                new AuditLog.Who(by.name(), by.token(), by.host()),
+                                new AuditLog.Deed(
+                                        "recover", "", failure == null ? "" : "no right to change replicas", 0));
+                    }
+                })
+                .thenCompose(nothing -> coordination.recovery().recover());
     }
 
     @Override

@@ -89,6 +89,17 @@ class HeadlineTest {
     }
 
     @Test
+    void aLostMajorityIsShownAlsoByTheOnlyNodeThatIsLeft() throws JsonProcessingException {
+        MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
+        MembershipView alone = new MembershipView(view.epoch(), 1, "alpha", view.byName(), true);
+        ObjectNode group = ((ObjectNode) group("ynn", "")).put("lost_majority", "the voters beta and gamma died");
+
+        assertThat(Headline.of(view, group).advice()).containsExactly("The voters beta and gamma died");
+        assertThat(Headline.of(alone, group).state()).isEqualTo("bad");
+        assertThat(Headline.of(alone, group).advice()).startsWith("The voters beta and gamma died");
+    }
+
+    @Test
     void anIsolatedNodeSaysWhetherItAcceptsWrites() throws JsonProcessingException {
         MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
         MembershipView alone = new MembershipView(view.epoch(), 1, "alpha", view.byName(), true);

@@ -1,0 +1,129 @@
+package io.murmuration.consensus.internal.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.raft.RaftMessage;
+import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.transport.Transport;
+import io.murmuration.consensus.wire.GroupId;
+import io.murmuration.consensus.wire.Packet;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class NodeRecoveryTest {
+
+    private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "recovery");
+    private static final long STORE = GroupId.of("store");
+    private static final long CLUSTER = 0x1234_5678_9abc_def0L;
+    private static final Request HOLD =
+            new Request.Recover(1, Request.Recover.Step.HOLD, Lineage.successorOf(CLUSTER, 5));
+    private static final List<Packet> OF_A_VOTER =
+            List.of(new Packet.ToReplica(STORE, new RaftMessage.TimeoutNow(1, 2, 3)));
+
+    private final List<Response> answers = new ArrayList<>();
+    private final NodeRecovery recovery = new NodeRecovery(SYSTEM, command -> {}, new Answering());
+
+    @BeforeEach
+    void join() {
+        recovery.published(new CoordinationEvent.Joined(CLUSTER, 2));
+    }
+
+    @AfterAll
+    static void stop() {
+        SYSTEM.terminate();
+    }
+
+    private Response ask(Request request) {
+        assertThat(recovery.screen(1, List.of(new Packet.Ask(STORE, request)))).isEmpty();
+        return answers.get(answers.size() - 1);
+    }
+
+    @Test
+    void aHeldReplicaHearsNoOtherOne() {
+        assertThat(ask(HOLD)).isInstanceOf(Response.Done.class);
+
+        assertThat(recovery.screen(1, OF_A_VOTER)).isEmpty();
+    }
+
+    @Test
+    void aUserCannotSendTheStepsOfARecovery() {
+        assertThat(ask(new Request.AsUser(Caller.user(Caller.ADMIN, "10.0.0.9"), HOLD)))
+                .isInstanceOfSatisfying(
+                        Response.Failed.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(Reason.PERMISSION_DENIED));
+
+        assertThat(recovery.screen(1, OF_A_VOTER)).isEqualTo(OF_A_VOTER);
+    }
+
+    @Test
+    void aRecoveryOfAnotherClusterChangesNothing() {
+        assertThat(ask(new Request.Recover(1, Request.Recover.Step.HOLD, 77))).isInstanceOf(Response.Failed.class);
+
+        assertThat(recovery.screen(1, OF_A_VOTER)).isEqualTo(OF_A_VOTER);
+    }
+
+    /** A node that only answers. */
+    private final class Answering implements NodeRecovery.Node, Transport {
+
+        @Override
+        public void answer(long connection, Packet packet) {
+            answers.add(((Packet.Answer) packet).response());
+        }
+
+        @Override
+        public void execute(Runnable work) {
+            work.run();
+        }
+
+        @Override
+        public @Nullable NodeDirectory openDirectory() {
+            return null;
+        }
+
+        @Override
+        public Transport openTransport() {
+            return this;
+        }
+
+        @Override
+        public List<String> contacts() {
+            return List.of("h:1");
+        }
+
+        @Override
+        public void stopReplicas(Runnable then) {
+            throw new AssertionError("the replicas were stopped");
+        }
+
+        @Override
+        public void startOver(long clusterId) {
+            throw new AssertionError("the node started over");
+        }
+
+        @Override
+        public String endpoint() {
+            return "h:2";
+        }
+
+        @Override
+        public void identify(long clusterId) {}
+
+        @Override
+        public void send(String endpoint, Packet packet) {}
+
+        @Override
+        public void close() {}
+    }
+}

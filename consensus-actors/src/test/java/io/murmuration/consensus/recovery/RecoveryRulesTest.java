@@ -1,0 +1,118 @@
+package io.murmuration.consensus.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.GroupStatus.LogAccount;
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.recovery.Survey.Answer;
+import io.murmuration.consensus.wire.Handshake;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class RecoveryRulesTest {
+
+    /** Its count of recoveries is about to overflow. */
+    private static final long FIRST = 0x8123_4567_ff00_0001L;
+
+    private static final long SECOND = Lineage.successorOf(FIRST, -7);
+    private static final long RIVAL = Lineage.successorOf(FIRST, 8);
+    private static final long THIRD = Lineage.successorOf(SECOND, 9);
+
+    /** Replicas 1 to 3 vote, 4 and 5 do not. None knows a leader. */
+    private static Answer answer(long replica, long lastTerm, long lastIndex, boolean active) {
+        List<ReplicaStatus> replicas = LongStream.rangeClosed(1, 5)
+                .mapToObj(id -> new ReplicaStatus(new ReplicaAddress(id, "n" + id, "h:" + id), role(id), -1, false, ""))
+                .toList();
+        GroupStatus status = new GroupStatus(
+                "store", FIRST, replica, role(replica), 0, 9, 1, 1, 1, lastIndex, 0, false, replicas, 1);
+        return new Answer("h:" + replica, status.with(new LogAccount(active, lastTerm, List.of())));
+    }
+
+    private static String role(long replica) {
+        return replica > 3 ? "learner" : "voter";
+    }
+
+    private static Survey survey(Answer... answers) {
+        return new Survey(List.of(answers));
+    }
+
+    @Test
+    void anIdShowsWhichClusterItContinues() {
+        assertThat(Lineage.continues(SECOND, FIRST)).isTrue();
+        assertThat(Lineage.continues(THIRD, FIRST)).isTrue();
+        assertThat(Lineage.continues(FIRST, SECOND)).isFalse();
+        assertThat(Lineage.continues(RIVAL, SECOND)).isFalse();
+        assertThat(Lineage.continues(SECOND + (1L << 32), FIRST)).isFalse();
+        assertThat(Lineage.newestAfter(FIRST, List.of(FIRST, THIRD, SECOND))).isEqualTo(THIRD);
+        assertThat(Lineage.newestAfter(FIRST, List.of(SECOND, RIVAL))).isZero();
+    }
+
+    @Test
+    void aRefusalNamesTheRecoveredClusterToBothSides() {
+        Handshake handshake = new Handshake("shop", "n1");
+        for (long[] pair : new long[][] {{FIRST, SECOND}, {SECOND, FIRST}}) {
+            handshake.identify(pair[0]);
+            String why = String.valueOf(handshake.foreign(pair[1]));
+
+            assertThat(Handshake.isOfWrongCluster(why)).isTrue();
+            assertThat(Handshake.clustersIn("refused: " + why)).containsExactly(SECOND);
+        }
+    }
+
+    @Test
+    void onlyVotersThatTakePartMakeAMajority() {
+        Answer voter = answer(1, 2, 5, true);
+
+        assertThat(survey(voter, answer(2, 2, 5, true)).hasMajority()).isTrue();
+        assertThat(survey(voter, answer(2, 2, 5, false)).hasMajority()).isFalse();
+        assertThat(survey(voter, voter, answer(4, 2, 5, true)).hasMajority()).isFalse();
+        assertThat(survey().hasMajority()).isFalse();
+    }
+
+    @Test
+    void theHighestTermWinsThenTheLongestLogThenAVoter() {
+        Answer newer = answer(4, 3, 6, true);
+        Answer longer = answer(5, 2, 90, true);
+        Answer voter = answer(1, 3, 6, true);
+
+        assertThat(survey(longer, newer).mostAdvanced()).contains(newer);
+        assertThat(survey(answer(1, 2, 89, true), longer).mostAdvanced()).contains(longer);
+        assertThat(survey(newer, voter).mostAdvanced()).contains(voter);
+        assertThat(survey(answer(4, 0, 0, true)).mostAdvanced()).isEmpty();
+    }
+
+    @Test
+    void aNodeTakesPartInOneRecoveryAtATime() {
+        Participation follower = new Participation();
+        Participation chosen = new Participation();
+
+        assertThat(chosen.choose(SECOND, 0)).isEqualTo(SECOND);
+        assertThat(chosen.choose(RIVAL, 1)).isEqualTo(SECOND);
+        assertThat(follower.hold(SECOND, 0)).isTrue();
+        assertThat(follower.hold(RIVAL, 1)).isFalse();
+        assertThat(follower.choose(RIVAL, 1)).isZero();
+        assertThat(follower.mayFound(SECOND, 1)).isFalse();
+        assertThat(chosen.mayFound(SECOND, 1)).isTrue();
+        assertThat(chosen.mayFound(SECOND, 1 + Participation.HOLD_NANOS)).isFalse();
+        assertThat(follower.hold(RIVAL, Participation.HOLD_NANOS)).isTrue();
+    }
+
+    @Test
+    void aLogIsGivenUpOnlyForTheClusterThatARecoveryHasNamed() {
+        Participation node = new Participation();
+        long later = Participation.HOLD_NANOS;
+        assertThat(node.follows(SECOND, true, true, 0)).isFalse();
+        assertThat(node.follows(SECOND, false, false, 0)).isFalse();
+        assertThat(node.follows(SECOND, false, true, 0)).isTrue();
+
+        node.hold(SECOND, 0);
+        assertThat(node.follows(RIVAL, true, true, 0)).isFalse();
+        assertThat(node.follows(SECOND, true, true, later)).isTrue();
+
+        node.leaderFound(later);
+        assertThat(node.follows(SECOND, true, true, later)).isFalse();
+    }
+}

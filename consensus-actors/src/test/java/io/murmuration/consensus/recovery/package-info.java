@@ -1,0 +1,4 @@
+@NullMarked
+package io.murmuration.consensus.recovery;
+
+import org.jspecify.annotations.NullMarked;
