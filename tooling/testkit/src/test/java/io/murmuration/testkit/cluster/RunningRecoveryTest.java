@@ -18,8 +18,11 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
@@ -156,6 +159,46 @@ class RunningRecoveryTest {
             crash(cluster, 3, 4);
             assertThat(recover(cluster, 5).formerClusterId()).isEqualTo(done.clusterId());
             assertThat(has(cluster, 5, "later")).isTrue();
+        }
+    }
+
+    @Test
+    void transientInstancesAreRecoveredAtOneWithoutAReplicaAndTheVotersGrowBack() {
+        try (Cluster cluster =
+                Cluster.start(new ClusterSettings(7, 1, "murmuration.consensus { transient = on, expect = 3 }"))) {
+            put(cluster, 1, "kept");
+            cluster.time().advance(Duration.ofSeconds(10));
+            GroupStatus before = cluster.await(at(cluster, 1).admin().status());
+            List<String> holders = before.replicas().stream()
+                    .map(each -> each.address().node())
+                    .toList();
+            List<String> lost =
+                    Survey.votersOf(before).stream().map(ReplicaAddress::node).toList();
+            int client = cluster.nodes().stream()
+                    .filter(node -> !holders.contains(node.name()))
+                    .findFirst()
+                    .orElseThrow()
+                    .number();
+            crash(
+                    cluster,
+                    cluster.nodes().stream()
+                            .filter(node -> lost.contains(node.name()))
+                            .mapToInt(Node::number)
+                            .toArray());
+            assertThatThrownBy(() -> put(cluster, client, "a"))
+                    .hasMessageContaining("3 of its 3 voters are gone")
+                    .hasMessageContaining(lost.get(0) + " died");
+
+            Recovered done = recover(cluster, client);
+
+            assertThat(done.nodes()).hasSize(4);
+            assertThat(has(cluster, client, "kept")).isTrue();
+            cluster.await(
+                    "three vote",
+                    () -> Survey.votersOf(cluster.await(
+                                            at(cluster, client).admin().status()))
+                                    .size()
+                            == 3);
         }
     }
 
