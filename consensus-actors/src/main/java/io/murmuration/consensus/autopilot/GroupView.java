@@ -58,8 +58,8 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
             boolean leads = id == status.leader();
             long unheard = leads ? 0 : absenceTracker.absentNanos(id);
             boolean ended = member != null && !member.isLive();
-            boolean absent = !leads
-                    && (unheard > RECENT_NANOS || (ended && (!replica.active() || member.state() == MemberState.LEFT)));
+            boolean left = member != null && member.state() == MemberState.LEFT;
+            boolean absent = !leads && (unheard > RECENT_NANOS || left || (ended && !replica.active()));
             boolean voter = !replica.role().equals("learner");
             boolean fit = voter || (replica.active() && !ended);
             replicaInfos.add(new ReplicaInfo(
