@@ -726,18 +726,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     /** Runs work that blocks on another thread. */
     private void aside(Runnable work) {
-        Runnable done = environment.writing();
         getContext()
                 .getSystem()
                 .dispatchers()
                 .lookup(DispatcherSelector.blocking())
-                .execute(() -> {
-                    try {
-                        work.run();
-                    } finally {
-                        done.run();
-                    }
-                });
+                .execute(work);
     }
 
     private void foundTransient(TransientStorage own, Acceptance acceptance) {

@@ -1,0 +1,261 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.ReplicatedGroup;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.membership.member.Address;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Instances that never come back. */
+class TransientTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(20);
+
+    @TempDir
+    Path backups;
+
+    private Platform withBackups(String more) {
+        return new Platform("transient = on\nbackup.dir = \"" + backups + "\"\n" + more);
+    }
+
+    private static Instance newest(Platform platform) {
+        return platform.running.get(platform.running.size() - 1);
+    }
+
+    private static long put(Platform platform, String value) {
+        return platform.await(newest(platform).coordination.kv().put("key", value));
+    }
+
+    private static String read(Platform platform) {
+        return platform.await(newest(platform).coordination.kv().get("key"))
+                .map(found -> found.value().utf8())
+                .orElse("nothing");
+    }
+
+    private List<Path> files(String end) throws IOException {
+        try (Stream<Path> all = Files.list(backups)) {
+            return all.filter(file -> file.toString().endsWith(end)).sorted().toList();
+        }
+    }
+
+    @Test
+    void theStoreOutlivesScalingToOneToThreeToZeroAndToOne() throws IOException {
+        try (Platform platform = withBackups("expect = 1")) {
+            platform.start(1);
+            put(platform, "one");
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            long before = put(platform, "three");
+
+            assertThat(platform.stop(platform.running)).isLessThan(Duration.ofSeconds(5));
+            assertThat(files(".final")).hasSize(1);
+            platform.start(1);
+
+            assertThat(files(".final")).isEmpty();
+            assertThat(read(platform)).isEqualTo("three");
+            assertThat(put(platform, "again")).isGreaterThan(before);
+        }
+    }
+
+    @Test
+    void manyThatStartTogetherFoundOneClusterInWhichFiveHoldAReplica() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> all = platform.start(9);
+            platform.pass(A_WHILE);
+            put(platform, "kept");
+
+            assertThat(all)
+                    .extracting(
+                            each -> platform.await(each.coordination.start()).clusterId())
+                    .containsOnly(platform.status().clusterId());
+            assertThat(platform.voters()).hasSize(3);
+            assertThat(platform.holders()).hasSize(5);
+
+            platform.stop(platform.holders());
+
+            assertThat(read(platform)).isEqualTo("kept");
+            assertThat(platform.voters()).hasSize(3).allMatch(name -> platform.running.contains(platform.named(name)));
+        }
+    }
+
+    @Test
+    void replicasMoveToZonesThatComeLater() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> a = platform.start(5, "murmuration.membership.tags.zone = a");
+            List<Instance> b = platform.start(2, "murmuration.membership.tags.zone = b");
+            List<Instance> c = platform.start(2, "murmuration.membership.tags.zone = c");
+            platform.pass(Duration.ofSeconds(90));
+
+            List<Instance> holders = platform.holders();
+            assertThat(holders).hasSize(5);
+            for (List<Instance> zone : List.of(a, b, c)) {
+                assertThat(zone).filteredOn(holders::contains).hasSizeBetween(1, 2);
+                assertThat(zone)
+                        .filteredOn(each -> platform.voters().contains(each.name()))
+                        .hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void aCrashNeverLowersTheNumberOfVotersButStopsDo() {
+        try (Platform platform = new Platform("transient = on")) {
+            platform.start(3);
+            put(platform, "kept");
+            platform.crash(platform.running.subList(0, 1));
+            platform.pass(A_WHILE);
+            assertThat(platform.voters()).containsExactly("node-1", "node-2", "node-3");
+
+            platform.start(1);
+            platform.pass(Duration.ofSeconds(3));
+            assertThat(platform.voters()).containsExactly("node-2", "node-3", "node-4");
+
+            platform.crash(platform.running.subList(0, 1));
+            platform.pass(A_WHILE);
+            platform.stop(platform.running.subList(0, 1));
+            assertThat(platform.voters()).containsExactly("node-4");
+            assertThat(read(platform)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void instancesLeaveForGoodAlsoWhileTheAutopilotIsPaused() {
+        try (Platform platform = new Platform("transient = on")) {
+            platform.start(3);
+            platform.await(newest(platform).coordination.admin().pauseAutopilot("disks"));
+            put(platform, "kept");
+            Instance next = platform.start(1).get(0);
+
+            platform.stop(platform.running.subList(0, 3));
+
+            assertThat(platform.voters()).containsExactly(next.name());
+            assertThat(read(platform)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void foundersWaitForEveryAddressOfTheSeedsAndNameIt() {
+        try (Platform platform = new Platform("transient = on")) {
+            Address silent = Links.address(99);
+            platform.listed.add(silent);
+            List<Instance> all = platform.launch(3, "");
+            platform.pass(A_WHILE);
+            assertThat(all).allMatch(each -> !each.joined.isDone() && each.waiting.contains(silent.toString()));
+
+            platform.listed.remove(silent);
+            platform.listed.remove(Links.address(1));
+            platform.pass(A_WHILE);
+            assertThat(all).noneMatch(each -> each.joined.isDone());
+            assertThat(all.get(0).waiting).contains("the seeds do not list this node's address");
+
+            platform.listed.add(Links.address(1));
+            all.forEach(each -> platform.await(each.joined));
+            assertThat(platform.voters()).hasSize(3);
+        }
+    }
+
+    @Test
+    void clientsThatHaveKnownAClusterFoundNoOther() {
+        try (Platform platform = new Platform("transient = on")) {
+            platform.start(8);
+            platform.pass(A_WHILE);
+            long cluster = platform.status().clusterId();
+
+            platform.crash(platform.holders());
+            platform.launch(3, "");
+            platform.pass(Duration.ofSeconds(60));
+
+            assertThat(platform.running)
+                    .extracting(
+                            each -> platform.await(each.coordination.start()).clusterId())
+                    .containsOnly(cluster);
+        }
+    }
+
+    @Test
+    void aClientFollowsIntoTheNextClusterAfterTheLastVoterHasEndedItsOwn() {
+        try (Platform platform = withBackups("expect = 1")) {
+            List<Instance> voter = platform.start(1);
+            Instance client =
+                    platform.start(1, "murmuration.membership.tags.voter = no").get(0);
+            put(platform, "kept");
+
+            platform.stop(voter);
+            platform.start(1);
+
+            assertThat(platform.await(client.coordination.kv().get("key"))).isPresent();
+        }
+    }
+
+    @Test
+    void aDamagedBackupStopsTheFoundingUntilItIsRepaired() throws IOException {
+        try (Platform platform = withBackups("expect = 1")) {
+            platform.start(1);
+            put(platform, "kept");
+            platform.stop(platform.running);
+            Path last = Path.of(files(".final").get(0).toString().replace(".final", ".backup"));
+            byte[] whole = Files.readAllBytes(last);
+            Files.write(last, new byte[whole.length]);
+
+            Instance next = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+            assertThat(next.joined).isNotDone();
+            assertThat(next.waiting)
+                    .contains("no cluster is founded", last.getFileName().toString());
+
+            Files.write(last, whole);
+            assertThat(read(platform)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void afterACrashOfAllTheBackupOfTheLastMinuteCounts() {
+        try (Platform platform = withBackups("")) {
+            platform.start(3);
+            put(platform, "saved");
+            platform.pass(Duration.ofSeconds(65));
+            long lost = put(platform, "lost");
+
+            platform.crash(platform.running);
+            platform.start(3);
+
+            assertThat(read(platform)).isEqualTo("saved");
+            assertThat(put(platform, "next")).isGreaterThan(lost);
+        }
+    }
+
+    @Test
+    void aGroupOfTheApplicationMovesWithTheStore() {
+        try (Platform platform = withBackups("")) {
+            platform.atStart = each -> each.coordination.run(Memo.REPLICATED);
+            platform.start(3);
+            platform.await(memo(platform).apply("kept"));
+
+            platform.start(3);
+            platform.stop(platform.running.subList(0, 3));
+            for (int crash = 0; crash < 3; crash++) {
+                platform.pass(A_WHILE);
+                platform.crash(platform.running.subList(0, 1));
+                platform.start(1);
+            }
+            platform.pass(A_WHILE);
+            assertThat(platform.stop(platform.running)).isLessThan(Duration.ofSeconds(5));
+            platform.start(3);
+
+            assertThat(platform.await(memo(platform).ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+        }
+    }
+
+    private static ReplicatedGroup<String, String> memo(Platform platform) {
+        return newest(platform).coordination.ask(Memo.REPLICATED);
+    }
+}
