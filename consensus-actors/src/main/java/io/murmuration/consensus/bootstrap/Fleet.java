@@ -83,6 +83,13 @@ public record Fleet(String self, List<Instance> instances) {
         return null;
     }
 
+    /** Returns whether a live member has a replica of that cluster. */
+    boolean hasReplicaOf(long cluster) {
+        return instances.stream()
+                .filter(each -> each.member().isLive() && each.advertisement().clusterId() == cluster)
+                .anyMatch(each -> each.holds(cluster) || !each.advertisement().isTransient());
+    }
+
     /** Returns whether a live member says that it leaves. */
     public boolean isAnyLeaving() {
         return instances.stream().anyMatch(each -> each.member().isLive() && each.stage() == Stage.LEAVING);

@@ -77,7 +77,8 @@ final class FoundingPlan {
     private String whyNotWith(Instance other) {
         NodeAdvertisement said = other.advertisement();
         if (said.state() == State.INITIALISED) {
-            return other.name() + " still belongs to cluster " + Long.toHexString(said.clusterId());
+            return other.name() + " still belongs to cluster " + Long.toHexString(said.clusterId())
+                    + ", of which this node sees no replica; if all are lost, stop the instances that have known it";
         } else if (!said.isTransient()) {
             return other.name() + " is not transient: use the same setting on all nodes that found a cluster";
         } else if (said.stage() != Stage.STAYING && said.stage() != Stage.UNFIT) {

@@ -203,6 +203,8 @@ public final class TransientBootstrap implements Bootstrap {
             return;
         }
         SortedSet<Long> clusters = clusters();
+        // Clients alone may be what is left of a cluster. They prove only that a founding succeeded.
+        clusters.removeIf(cluster -> !fleet.hasReplicaOf(cluster) && acceptanceOf(cluster) == null);
         Acceptance current = acceptance;
         if (clusters.size() > 1) {
             explain("this node cannot tell which cluster to join: " + view.clustersText()
@@ -221,16 +223,22 @@ public final class TransientBootstrap implements Bootstrap {
         }
     }
 
-    private void enter(long cluster) {
+    private @Nullable Acceptance acceptanceOf(long cluster) {
         List<Acceptance> known = new ArrayList<>(abandoned);
         if (acceptance != null) {
             known.add(acceptance);
         }
-        for (Acceptance each : known) {
-            if (each.clusterId() == cluster) {
-                begin(each);
-                return;
-            }
+        return known.stream()
+                .filter(each -> each.clusterId() == cluster)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void enter(long cluster) {
+        Acceptance known = acceptanceOf(cluster);
+        if (known != null) {
+            begin(known);
+            return;
         }
         phase = Phase.ENTERING;
         acceptance = null;
@@ -241,7 +249,7 @@ public final class TransientBootstrap implements Bootstrap {
     private void proposeIfReady(long nowNanos) {
         String why = hasKnownCluster
                 ? "this node has known a cluster and founds no other: it waits until it sees one. If all of its"
-                        + " replicas are lost, stop all instances, then start new ones"
+                        + " replicas are lost, stop the instances that have known it"
                 : plan().whyNot();
         if (!why.isEmpty()) {
             unprepare();

@@ -168,16 +168,18 @@ class TransientTest {
         try (Platform platform = new Platform("transient = on")) {
             platform.start(8);
             platform.pass(A_WHILE);
-            long cluster = platform.status().clusterId();
+            String cluster = Long.toHexString(platform.status().clusterId());
 
             platform.crash(platform.holders());
-            platform.launch(3, "");
-            platform.pass(Duration.ofSeconds(60));
+            List<Instance> clients = List.copyOf(platform.running);
+            platform.pass(A_WHILE);
+            List<Instance> next = platform.launch(3, "");
+            platform.pass(A_WHILE);
+            assertThat(next).allMatch(each -> !each.joined.isDone() && each.waiting.contains(cluster));
 
-            assertThat(platform.running)
-                    .extracting(
-                            each -> platform.await(each.coordination.start()).clusterId())
-                    .containsOnly(cluster);
+            platform.stop(clients);
+            next.forEach(each -> platform.await(each.joined));
+            assertThat(read(platform)).isEqualTo("nothing");
         }
     }
 
@@ -251,7 +253,8 @@ class TransientTest {
             assertThat(platform.stop(platform.running)).isLessThan(Duration.ofSeconds(5));
             platform.start(3);
 
-            assertThat(platform.await(memo(platform).ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+            assertThat(platform.await(memo(platform).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
         }
     }
 
