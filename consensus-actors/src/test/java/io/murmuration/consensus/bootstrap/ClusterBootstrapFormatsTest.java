@@ -45,7 +45,7 @@ class ClusterBootstrapFormatsTest {
                 list);
         presence(
                 "after a crash",
-                new NodeAdvertisement("h:1", 0xc1, 5, true, 3, NodeAdvertisement.State.INITIALISED, 8, -3),
+                new NodeAdvertisement("h:1", 0xc1, 5, true, 3, NodeAdvertisement.State.INITIALISED, 8).after(-3),
                 list);
         presence(
                 "initialised",
