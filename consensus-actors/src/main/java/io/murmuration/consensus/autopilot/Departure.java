@@ -29,7 +29,7 @@ public final class Departure {
     /** A learner stays until gossip has told the leader, which could promote it otherwise. */
     private static final long HEARD_NANOS = 600_000_000L;
 
-    /** The node gives up when no leader has answered for this long. */
+    /** The node gives up when there has been no sign of a majority for this long. */
     private static final long LEADERLESS_NANOS = 5_000_000_000L;
 
     /** A node that is expected back loses nothing if it gives up sooner. */
@@ -70,6 +70,11 @@ public final class Departure {
     /** Returns whether the leader has confirmed that the replica is no longer in the group. */
     public boolean isRemoved() {
         return removed;
+    }
+
+    /** Membership shows a majority of the voters alive, so a leader that does not answer is slow. */
+    public void majorityLives(long nowNanos) {
+        answeredNanos = nowNanos;
     }
 
     /** No leader has answered. Returns the next step. */

@@ -716,7 +716,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     /** Passes a result to the bootstrap of a transient node, from any thread. */
     private void toBootstrap(ObjLongConsumer<TransientBootstrap> result) {
         execute(() -> {
-            if (clusterBootstrap instanceof TransientBootstrap own && !ending) {
+            if (clusterBootstrap instanceof TransientBootstrap own && !ending && stage != Stage.OUT) {
                 long now = runtime.nowNanos();
                 result.accept(own, now);
                 deliverResults(now);

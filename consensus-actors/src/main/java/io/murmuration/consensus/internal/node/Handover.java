@@ -11,7 +11,6 @@ import io.murmuration.consensus.autopilot.GroupView;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
-import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
@@ -54,6 +53,8 @@ final class Handover {
 
     private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
     private static final Duration ANSWER = Duration.ofSeconds(1);
+
+    private static final Duration SLOW_ANSWER = Duration.ofSeconds(3);
 
     /** Reasons for waiting that end sooner are not logged. */
     private static final long LOGGED_AFTER_NANOS = 1_000_000_000L;
@@ -132,6 +133,7 @@ final class Handover {
         private final GroupAdmin admin;
         private final Kv kv;
         private final Departure departure;
+        private Duration answer = ANSWER;
         private String reason = "";
         private String logged = "";
         private long sinceNanos;
@@ -140,19 +142,19 @@ final class Handover {
             this.hosts = hosts;
             this.replica = replica;
             isStore = replica.replicated == null;
-            admin = new GroupAdmin(hosts.calls(replica.name).within(ANSWER));
-            GroupClient store = hosts.calls(Coordination.STORE).within(ANSWER);
-            kv = new Kv(store);
+            admin = new GroupAdmin(hosts.calls(replica.name).within(SLOW_ANSWER));
+            kv = new Kv(hosts.calls(Coordination.STORE));
             long now = timing.nowNanos();
             departure = new Departure(replica.replica, goal.isTransient(), now, Math.max(0, untilNanos - now));
         }
 
         void look() {
-            kv.get(GroupAdmin.AUTOPILOT_PAUSED).whenComplete((paused, failure) -> {
+            kv.within(answer).get(GroupAdmin.AUTOPILOT_PAUSED).whenComplete((paused, failure) -> {
                 if (failure != null) {
                     node.execute(() -> looked(null, false));
                 } else {
-                    admin.status()
+                    admin.within(answer)
+                            .status()
                             .whenComplete((status, none) -> node.execute(() -> looked(status, paused.isPresent())));
                 }
             });
@@ -164,6 +166,11 @@ final class Handover {
             }
             long now = timing.nowNanos();
             MembershipView view = node.members();
+            boolean slow = status == null && replica.majorityLives(view);
+            if (slow) {
+                departure.majorityLives(now);
+            }
+            answer = slow ? SLOW_ANSWER : status == null ? ANSWER : answer;
             Step step = status == null
                     ? departure.unanswered(now)
                     : departure.next(

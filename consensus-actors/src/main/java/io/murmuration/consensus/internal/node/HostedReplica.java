@@ -7,6 +7,8 @@ import io.murmuration.consensus.autopilot.JoinRetry;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,15 @@ final class HostedReplica {
                 .map(ReplicaAddress::replica)
                 .filter(configuration::isLearner)
                 .toList();
+    }
+
+    /** Returns whether most of the voters that it knows are live members. */
+    boolean majorityLives(MembershipView view) {
+        long live = addresses.stream()
+                .filter(each -> configuration.voters().contains(each.replica()))
+                .filter(each -> view.member(each.node()).filter(Member::isLive).isPresent())
+                .count();
+        return !view.isolated() && 2 * live > configuration.voters().size();
     }
 
     boolean isOnlyVoter() {
