@@ -7,6 +7,7 @@ import io.murmuration.testkit.cluster.Platform.Instance;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,7 +24,7 @@ class DeploymentTest {
         final Platform platform;
         final Coordination coordination;
         volatile Duration longest = Duration.ZERO;
-        volatile int written;
+        final AtomicInteger written = new AtomicInteger();
 
         Writer(Platform platform) {
             this.platform = platform;
@@ -36,21 +37,24 @@ class DeploymentTest {
 
         private void write(Instance at) {
             Duration began = platform.elapsed();
-            coordination.kv().put("written", Integer.toString(written + 1)).whenComplete((done, failure) -> {
-                if (failure != null) {
-                    failures.add(failure);
-                }
-                Duration took = platform.elapsed().minus(began);
-                longest = took.compareTo(longest) > 0 ? took : longest;
-                written++;
-                at.process
-                        .system()
-                        .scheduler()
-                        .scheduleOnce(
-                                Duration.ofMillis(20),
-                                () -> write(at),
-                                at.process.system().executionContext());
-            });
+            coordination
+                    .kv()
+                    .put("written", Integer.toString(written.get() + 1))
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            failures.add(failure);
+                        }
+                        Duration took = platform.elapsed().minus(began);
+                        longest = took.compareTo(longest) > 0 ? took : longest;
+                        written.incrementAndGet();
+                        at.process
+                                .system()
+                                .scheduler()
+                                .scheduleOnce(
+                                        Duration.ofMillis(20),
+                                        () -> write(at),
+                                        at.process.system().executionContext());
+                    });
         }
     }
 
@@ -71,8 +75,8 @@ class DeploymentTest {
             }
             List<Instance> green = platform.start(3);
             platform.stop(platform.running.subList(0, 3));
-            int before = writer.written;
-            platform.await("writes go on", () -> writer.written > before + 5);
+            int before = writer.written.get();
+            platform.await("writes go on", () -> writer.written.get() > before + 5);
 
             assertThat(platform.voters())
                     .containsExactlyInAnyOrderElementsOf(
