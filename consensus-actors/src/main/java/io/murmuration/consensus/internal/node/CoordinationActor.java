@@ -956,6 +956,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 Long.toHexString(outcome.clusterId()),
                 Long.toHexString(outcome.replicaId()));
         publish(outcome);
+        if (spare != null && !waitingFor.isEmpty()) {
+            // Listeners take Joined for the end of all waiting, but this node is not ready yet.
+            publish(new Waiting(waitingFor));
+        }
         waitingForStart.forEach(each -> each.complete(outcome));
         waitingForStart.clear();
     }
