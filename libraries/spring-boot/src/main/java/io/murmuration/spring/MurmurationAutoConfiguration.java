@@ -80,6 +80,11 @@ public class MurmurationAutoConfiguration {
     }
 
     @Bean
+    HandoverListener murmurationHandoverListener(ApplicationContext context, Coordination coordination) {
+        return new HandoverListener(context, coordination);
+    }
+
+    @Bean
     ServicesListener murmurationServicesListener(ApplicationContext context, ActorSystem<?> system) {
         return new ServicesListener(context, system);
     }

@@ -97,12 +97,10 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
         return state == State.RUNNING;
     }
 
-    @Override
-    public void stop(Runnable callback) {
-        state = State.STOPPED;
-        CoordinatedShutdown.get(system).runAll(new ContextStops()).whenComplete((done, failure) -> callback.run());
-    }
-
+    /**
+     * Blocks, because Spring waits for a callback only as long as a phase may take, and the process
+     * would then end in the middle of a handover or a final backup. Akka's phases bound the wait.
+     */
     @Override
     public void stop() {
         state = State.STOPPED;

@@ -43,6 +43,7 @@ final class WorkersLifecycle implements SmartLifecycle {
     public void stop(Runnable callback) {
         running = false;
         // A context that is stopped, not closed, has told nobody before.
+        coordination.beginToLeave();
         services.deregister();
         coordination.stopWorkers(patience).whenComplete((done, failure) -> callback.run());
     }
