@@ -14,6 +14,7 @@
     <module>newer-jackson</module>
     <module>spring-boot</module>
     <module>spring-boot-3</module>
+    <module>spring-boot-shop</module>
     <module>spring-cloud</module>
     <module>spring-cloud-3</module>
     <module>agent</module>

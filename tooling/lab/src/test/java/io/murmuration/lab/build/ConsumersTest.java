@@ -1,10 +1,12 @@
 package io.murmuration.lab.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.murmuration.consensus.Config;
 import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.api.ConfigEdit;
+import io.murmuration.lab.faults.PostgresServer;
 import io.murmuration.lab.faults.WholeMachine;
 import java.io.File;
 import java.io.IOException;
@@ -13,10 +15,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -70,6 +77,22 @@ class ConsumersTest {
             nodes.kill(first);
 
             assertThat(nodes.awaitReport()).isNotEqualTo(first);
+        }
+    }
+
+    /** {@code -Dmurmuration.updates=10} plays more rolling updates. */
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void aShopKeepsItsRowAndItsItemsThroughUpdatesAndAScaleToZero(@TempDir Path folder, TestReporter reporter)
+            throws Exception {
+        Optional<Path> postgres = PostgresServer.programs();
+        assumeTrue(postgres.isPresent(), "PostgreSQL is not installed");
+        Path jar = CONSUMERS.resolve("spring-boot-shop/target/app.jar");
+
+        try (PostgresServer database = PostgresServer.start(postgres.get());
+                ShopInstances instances = new ShopInstances(jar, database.url(), folder)) {
+            ShopScenario scenario = new ShopScenario(instances, database);
+            reporter.publishEntry("shop", scenario.play(Integer.getInteger("murmuration.updates", 1)));
         }
     }
 
