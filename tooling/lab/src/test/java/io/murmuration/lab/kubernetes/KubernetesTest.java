@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.murmuration.agent.cli.Murmuration;
 import io.murmuration.consensus.MurmurationClient;
 import io.murmuration.lab.build.Programs;
@@ -111,6 +112,50 @@ class KubernetesTest {
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(e.getMessage() + pods.logs(), e);
             }
+        }
+    }
+
+    @Test
+    @Timeout(900)
+    void theStoreOfTheDeploymentOutlivesItsPods() throws Exception {
+        String missing = PodNetwork.missing();
+        assumeTrue(missing.isEmpty(), missing);
+        run("keys", "shop", "--shared", "--out", Files.createDirectories(folder.resolve("keys")).toString());
+        Manifests manifests = Manifests.read(Programs.top().resolve("deploy/kubernetes/deployment.yaml"));
+        try (PodNetwork network = new PodNetwork();
+                Pods pods = new Pods(manifests, network, folder)) {
+            try {
+                deploy(pods, manifests.the(Deployment.class).getSpec().getTemplate().getSpec());
+            } catch (Exception | AssertionError e) {
+                throw new AssertionError(e.getMessage() + pods.logs(), e);
+            }
+        }
+    }
+
+    /** One step of a rolling update, a scale to zero and back. No pod has the number of another. */
+    private void deploy(Pods pods, PodSpec spec) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            pods.start(i, spec);
+        }
+        pods.awaitReady();
+        pods.start(3, spec);
+        pods.awaitReady();
+        assertThat(pods.stop(0)).isEqualTo(143);
+        try (MurmurationClient client = client(pods)) {
+            awaitVoters(client, "shop-1", "shop-2", "shop-3");
+            client.kv().put(Writer.KEY, "1").toCompletableFuture().join();
+        }
+        for (int i = 1; i <= 3; i++) {
+            assertThat(pods.stop(i)).isEqualTo(143);
+        }
+        for (int i = 4; i < 7; i++) {
+            pods.start(i, spec);
+        }
+        pods.awaitReady();
+        assertThat(pods.get(4).isLive()).isTrue();
+        assertThat(pods.get(4).exec("raft", "status")).contains("shop-6");
+        try (MurmurationClient client = client(pods)) {
+            assertLastWrite(client, 1);
         }
     }
 

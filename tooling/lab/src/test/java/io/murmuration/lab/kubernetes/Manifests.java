@@ -1,13 +1,17 @@
 package io.murmuration.lab.kubernetes;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.cfg.MapperConfig;
@@ -15,8 +19,10 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The objects of {@code deploy/kubernetes}. Fields that Kubernetes does not know are refused. */
-record Manifests(Service service, PodDisruptionBudget budget, StatefulSet set) {
+/** The objects of a file in {@code deploy/kubernetes}. Unknown fields are refused. */
+record Manifests(Map<String, HasMetadata> byKind) {
+
+    private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of("Service", Service.class, "PodDisruptionBudget", PodDisruptionBudget.class, "PersistentVolumeClaim", PersistentVolumeClaim.class, "StatefulSet", StatefulSet.class, "Deployment", Deployment.class);
 
     private static final YAMLMapper MAPPER = YAMLMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -43,13 +49,33 @@ record Manifests(Service service, PodDisruptionBudget budget, StatefulSet set) {
     }
 
     static Manifests parse(String text) {
-        Map<String, String> byKind = new TreeMap<>();
+        Map<String, HasMetadata> byKind = new TreeMap<>();
         for (String document : text.split("(?m)^---$", -1)) {
-            byKind.put(MAPPER.readTree(document).path("kind").asString(), document);
+            String kind = MAPPER.readTree(document).path("kind").asString();
+            byKind.put(kind, MAPPER.readValue(document, Objects.requireNonNull(KINDS.get(kind), kind)));
         }
-        return new Manifests(
-                MAPPER.readValue(byKind.remove("Service"), Service.class),
-                MAPPER.readValue(byKind.remove("PodDisruptionBudget"), PodDisruptionBudget.class),
-                MAPPER.readValue(byKind.remove("StatefulSet"), StatefulSet.class));
+        return new Manifests(byKind);
+    }
+
+    <T> T the(Class<T> kind) {
+        return kind.cast(Objects.requireNonNull(byKind.get(kind.getSimpleName()), kind.getSimpleName()));
+    }
+
+    Service service() {
+        return the(Service.class);
+    }
+
+    PodDisruptionBudget budget() {
+        return the(PodDisruptionBudget.class);
+    }
+
+    StatefulSet set() {
+        return the(StatefulSet.class);
+    }
+
+    /** Returns the name of the StatefulSet or the Deployment. */
+    String name() {
+        HasMetadata owner = byKind.containsKey("Deployment") ? the(Deployment.class) : set();
+        return owner.getMetadata().getName();
     }
 }

@@ -3,15 +3,22 @@ package io.murmuration.lab.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import io.murmuration.lab.build.Programs;
 import io.murmuration.membership.member.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,6 +27,7 @@ class ManifestsTest {
 
     private static final Path FILE = Programs.top().resolve("deploy/kubernetes/murmuration.yaml");
     private static final Path VOLUME = FILE.resolveSibling("volume.yaml");
+    private static final Path DEPLOYMENT = FILE.resolveSibling("deployment.yaml");
 
     @Test
     void theObjectsBelongTogether() throws IOException {
@@ -35,6 +43,56 @@ class ManifestsTest {
         assertThat(set.getTemplate().getSpec().getContainers().get(0).getArgs())
                 .filteredOn(argument -> argument.startsWith("--initial-member="))
                 .hasSize(set.getReplicas());
+    }
+
+    @Test
+    void theObjectsOfTheDeploymentBelongTogether() throws IOException {
+        Manifests manifests = Manifests.read(DEPLOYMENT);
+        DeploymentSpec deployment = manifests.the(Deployment.class).getSpec();
+        Map<String, String> labels = deployment.getTemplate().getMetadata().getLabels();
+        PodSpec pod = deployment.getTemplate().getSpec();
+        PersistentVolumeClaim claim = manifests.the(PersistentVolumeClaim.class);
+
+        assertThat(manifests.service().getSpec().getSelector()).isEqualTo(labels);
+        assertThat(deployment.getSelector().getMatchLabels()).isEqualTo(labels);
+        assertThat(manifests.budget().getSpec().getSelector().getMatchLabels()).isEqualTo(labels);
+        assertThat(pod.getContainers().get(0).getArgs())
+                .contains(
+                        "--seed=" + manifests.service().getMetadata().getName() + ":7100",
+                        "--expect=" + deployment.getReplicas());
+        assertThat(volumeOf(pod, "--data=").getEmptyDir()).isNotNull();
+        assertThat(volumeOf(pod, "--keys=").getSecret()).isNotNull();
+        assertThat(volumeOf(pod, "--backup-dir=").getPersistentVolumeClaim().getClaimName())
+                .isEqualTo(claim.getMetadata().getName());
+        assertThat(claim.getSpec().getAccessModes()).containsExactly("ReadWriteMany");
+    }
+
+    /** Returns the volume with the path that an option names. */
+    private static Volume volumeOf(PodSpec pod, String option) {
+        Container container = pod.getContainers().get(0);
+        VolumeMount mount = container.getVolumeMounts().stream()
+                .filter(each -> container.getArgs().stream()
+                        .anyMatch(argument -> argument.startsWith(option + each.getMountPath())))
+                .findFirst()
+                .orElseThrow();
+        return pod.getVolumes().stream()
+                .filter(each -> each.getName().equals(mount.getName()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void theDeploymentStopsAPodOnlyWhenAnotherHasCaughtUpAndLetsItHandOver() throws IOException {
+        Manifests manifests = Manifests.read(DEPLOYMENT);
+        DeploymentSpec deployment = manifests.the(Deployment.class).getSpec();
+        PodSpec pod = deployment.getTemplate().getSpec();
+        Duration shutdown = ConfigFactory.defaultReference().getDuration("murmuration.consensus.shutdown.timeout");
+
+        assertThat(manifests.service().getSpec().getClusterIP()).isEqualTo("None");
+        assertThat(manifests.service().getSpec().getPublishNotReadyAddresses()).isTrue();
+        assertThat(deployment.getStrategy().getRollingUpdate().getMaxUnavailable().getIntVal()).isZero();
+        assertThat(pod.getContainers().get(0).getReadinessProbe().getHttpGet().getPath()).endsWith("?agreement");
+        assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThan(shutdown.toSeconds());
     }
 
     /** Commands that change the directory of a node run as the node does. */

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
-import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.murmuration.agent.AgentMain;
 import io.murmuration.lab.faults.Program;
@@ -79,12 +78,11 @@ final class Pod {
         };
     }
 
-    /** A secret is the same for all pods. */
+    /** A secret and a claim with a name are the same for all pods. */
     private boolean isOfOne(String volume) {
         return spec.getVolumes().stream()
                 .filter(each -> each.getName().equals(volume))
-                .map(Volume::getSecret)
-                .noneMatch(secret -> secret != null);
+                .noneMatch(each -> each.getSecret() != null || each.getPersistentVolumeClaim() != null);
     }
 
     private String expanded(String argument) {

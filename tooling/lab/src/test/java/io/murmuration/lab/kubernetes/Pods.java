@@ -14,8 +14,8 @@ import org.awaitility.Awaitility;
 import org.xbill.DNS.Record;
 
 /**
- * The pods of a StatefulSet, treated as Kubernetes does: a replacement has the name and volumes of
- * its pod, and another address. The headless service is in the DNS.
+ * The pods of a StatefulSet or a Deployment, treated as Kubernetes does. Each has a new address,
+ * and the name and volumes of its number. The headless service is in the DNS.
  */
 final class Pods implements AutoCloseable {
 
@@ -47,7 +47,7 @@ final class Pods implements AutoCloseable {
 
     /** Starts a pod at a new address, and does not wait for it. */
     void start(int ordinal, PodSpec spec) throws IOException, InterruptedException {
-        String name = manifests.set().getMetadata().getName() + "-" + ordinal;
+        String name = manifests.name() + "-" + ordinal;
         String search = NAMESPACE + " svc.cluster.local cluster.local";
         Pod pod = new Pod(name, spec, network, network.make(search), folder);
         running.put(ordinal, pod);
