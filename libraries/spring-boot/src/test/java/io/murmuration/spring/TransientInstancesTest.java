@@ -51,7 +51,11 @@ class TransientInstancesTest {
 
     private static String seed(ConfigurableApplicationContext first) {
         return "murmuration.membership.seeds="
-                + first.getBean(Membership.class).view().member("old").orElseThrow().address();
+                + first.getBean(Membership.class)
+                        .view()
+                        .member("old")
+                        .orElseThrow()
+                        .address();
     }
 
     private static List<String> replicas(ConfigurableApplicationContext context) {
@@ -121,7 +125,9 @@ class TransientInstancesTest {
         try (ConfigurableApplicationContext old = first()) {
             int keys = 28;
             for (int i = 0; i < keys; i++) {
-                kv(old).put("large/" + i, "x".repeat(500_000)).toCompletableFuture().join();
+                kv(old).put("large/" + i, "x".repeat(500_000))
+                        .toCompletableFuture()
+                        .join();
             }
             int port;
             try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -139,7 +145,8 @@ class TransientInstancesTest {
                     kv(old).delete("large/" + i).toCompletableFuture().join();
                 }
 
-                await().atMost(PATIENCE).untilAsserted(() -> assertThat(readiness(port)).startsWith("200"));
+                await().atMost(PATIENCE)
+                        .untilAsserted(() -> assertThat(readiness(port)).startsWith("200"));
             } finally {
                 small.destroyForcibly().waitFor();
             }

@@ -37,7 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the voters of the store's group, or of another group on transient nodes. Every node tracks which replicas are absent. On the
+ * Manages the voters of the store's group, or of another group on transient nodes.
+ *
+ * <p>Every node tracks which replicas are absent. On the
  * leader's node, this actor also lets {@link Autopilot} choose the next step, runs it and reports
  * it. There is one step at a time. Contains no rules of its own.
  */

@@ -4,6 +4,8 @@ import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
+import io.murmuration.membership.MembershipSettings;
+import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
@@ -14,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,6 +35,14 @@ final class ConsensusPeers {
                             discoveredNodes.add(new DiscoveredNode(member.name(), nodeAdvertisement)));
         }
         return discoveredNodes;
+    }
+
+    /** Returns whether membership looks for other nodes. */
+    static boolean hasSeeds(MembershipSettings.Discovery discovery, MembershipView view) {
+        Optional<Address> own = view.member(view.self()).map(Member::address);
+        return !discovery.method().equals(MembershipSettings.Discovery.CONFIG)
+                || !discovery.services().isEmpty()
+                || !discovery.seeds().stream().map(Optional::of).allMatch(own::equals);
     }
 
     /** Returns the members as this node sees them, for others. */

@@ -10,8 +10,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.murmuration.consensus.Backup;
-import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationEvent.Stopped;
@@ -32,8 +30,6 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.bootstrap.TransientBootstrap;
 import io.murmuration.consensus.exchange.GroupStatus;
-import io.murmuration.consensus.exchange.Request;
-import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
@@ -42,19 +38,14 @@ import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.transport.Transport;
-import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Membership;
-import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.MembershipSubscription;
 import io.murmuration.membership.MembershipUpdate;
 import io.murmuration.membership.Surroundings;
-import io.murmuration.membership.member.Address;
-import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -62,11 +53,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -188,7 +179,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable Stopped stopped;
 
     /** Only of a transient node. */
-    private @Nullable TransientStorage transientStorage;
+    private @Nullable TransientNode transientNode;
 
     private @Nullable SpareReplica spare;
     private boolean spareWaits;
@@ -309,8 +300,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             directory = own;
             own.usedBy(membership.settings().name());
             if (settings.isTransient()) {
-                transientStorage = new TransientStorage(
-                        settings, membership.settings().swim().cluster(), own);
+                String cluster = membership.settings().swim().cluster();
+                Executor aside = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+                transientNode = new TransientNode(this, new TransientStorage(settings, cluster, own), aside);
             }
             transport = environment.listening(
                     getContext().getExecutionContext(),
@@ -342,7 +334,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 founders.initialMembers(),
                 SETTLE.toNanos(),
                 RETRY.toNanos());
-        if (!hasSeeds(seen)) {
+        if (!ConsensusPeers.hasSeeds(membership.settings().discovery(), seen)) {
             bootstrapSettings = bootstrapSettings.withoutSeeds();
         }
         if (bootstrapSettings.expects() < founders.expect()) {
@@ -362,15 +354,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (own.standing() instanceof Standing.Initialised done) {
             enterCluster(done.clusterId(), done.replicaId());
         }
-    }
-
-    /** Returns whether membership looks for other nodes. */
-    private boolean hasSeeds(MembershipView seen) {
-        Optional<Address> own = seen.member(seen.self()).map(Member::address);
-        MembershipSettings.Discovery discovery = membership.settings().discovery();
-        return !discovery.method().equals(MembershipSettings.Discovery.CONFIG)
-                || !discovery.services().isEmpty()
-                || !discovery.seeds().stream().map(Optional::of).allMatch(own::equals);
     }
 
     /** Returns a seed for random ids, different for every node and every start. */
@@ -416,25 +399,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         }
     }
 
-    /** Asks where the replicas are, if it is time. */
-    private void askAddresses(ReplicaAddresses known, long now) {
-        if (!known.asks(now)) {
-            return;
-        }
-        CompletableFuture<Response> answer = new CompletableFuture<>();
-        client.tell(new ClientActor.Call(
-                GroupId.of(Coordination.STORE),
-                (core, deadline, at) -> core.ask(Request.DescribeGroup::new, deadline, at),
-                settings.client().deadline().toNanos() / 2,
-                answer));
-        getContext().pipeToSelf(answer, (response, failure) -> {
-            if (response instanceof Response.Group group) {
-                return new Described(group.status(), "");
-            }
-            return new Described(null, failure == null ? "unexpected answer" : String.valueOf(failure.getMessage()));
-        });
-    }
-
     private Behavior<Command> onDescribed(Described described) {
         ReplicaAddresses known = Objects.requireNonNull(replicaAddresses);
         GroupStatus status = described.status();
@@ -465,7 +429,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         long now = runtime.nowNanos();
         ReplicaAddresses addresses = replicaAddresses;
         if (addresses != null) {
-            askAddresses(addresses, now);
+            addresses.askIfDue(getContext(), client, settings.client().deadline(), now);
         }
         if (stale || spareWaits) {
             refresh();
@@ -554,15 +518,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (member == null || own == null || handover != null) {
             return;
         }
-        if (fleet.hasEnded(member.clusterId())) {
-            LOG.warn(
-                    "the last voter has ended the cluster, so this node starts over: cluster={}",
-                    Long.toHexString(member.clusterId()));
-            stopReplicas(() -> {
-                directory().discard();
-                recovery.forget();
-            });
-        } else if (own.look(fleet, runtime.nowNanos())) {
+        if (!Objects.requireNonNull(transientNode).leavesEnded(fleet, member.clusterId(), recovery::forget)
+                && own.look(fleet, runtime.nowNanos())) {
             spareWaits = true;
             wantTick();
         }
@@ -575,8 +532,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             long replica = new SplittableRandom(seed()).nextLong(1, Long.MAX_VALUE);
             replicaHost().join(cluster, replica);
             joined = null;
-            enterCluster(cluster, replica);
-            clusterBootstrap().initialised(cluster, replica);
+            enter(cluster, replica);
         });
     }
 
@@ -681,7 +637,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     @Override
     public void storeAcceptance(Acceptance acceptance) {
-        TransientStorage own = transientStorage;
+        TransientNode own = transientNode;
         attempt(own == null ? () -> directory().storeAcceptance(acceptance) : () -> own.accept(acceptance));
         if (failure.isEmpty()) {
             bootstrapResults.add(now -> clusterBootstrap().acceptanceStored(now));
@@ -696,25 +652,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     @Override
     public void prepare(long request) {
-        TransientStorage own = Objects.requireNonNull(transientStorage);
-        aside(() -> {
-            try {
-                Acceptance.Origin origin = own.origin(runtime.wallMicros().getAsLong());
-                toBootstrap((bootstrap, now) -> bootstrap.prepared(request, origin, now));
-            } catch (IOException | RuntimeException e) {
-                String why = String.valueOf(e.getMessage());
-                toBootstrap((bootstrap, now) -> {
-                    if (!waitingFor.endsWith(why)) {
-                        LOG.error("no cluster is founded: reason={}", why);
-                    }
-                    bootstrap.notPrepared(request, why, now);
-                });
-            }
-        });
+        Objects.requireNonNull(transientNode)
+                .prepare(request, runtime.wallMicros().getAsLong());
     }
 
     /** Passes a result to the bootstrap of a transient node, from any thread. */
-    private void toBootstrap(ObjLongConsumer<TransientBootstrap> result) {
+    void toBootstrap(ObjLongConsumer<TransientBootstrap> result) {
         execute(() -> {
             if (clusterBootstrap instanceof TransientBootstrap own && !ending && stage != Stage.OUT) {
                 long now = runtime.nowNanos();
@@ -724,50 +667,16 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         });
     }
 
-    /** Runs work that blocks on another thread. */
-    private void aside(Runnable work) {
-        getContext()
-                .getSystem()
-                .dispatchers()
-                .lookup(DispatcherSelector.blocking())
-                .execute(work);
-    }
-
-    private void foundTransient(TransientStorage own, Acceptance acceptance) {
-        String name = membership.self().name();
-        NodeDirectory open = directory();
-        aside(() -> {
-            String problem = open.whileOpen(() -> {
-                try {
-                    own.found(acceptance, name);
-                    return "";
-                } catch (IOException | RuntimeException e) {
-                    return String.valueOf(e.getMessage());
-                }
-            });
-            toBootstrap((bootstrap, now) -> {
-                if (problem.isEmpty()) {
-                    replicaHost().founded();
-                    enterCluster(acceptance.clusterId(), acceptance.replicaOf(name));
-                    bootstrap.initialised(acceptance.clusterId(), acceptance.replicaOf(name));
-                } else {
-                    fail("this node cannot found its cluster: " + problem);
-                }
-            });
-        });
-    }
-
     @Override
     public void found(Acceptance acceptance) {
-        if (transientStorage != null) {
-            foundTransient(transientStorage, acceptance);
+        if (transientNode != null) {
+            transientNode.found(acceptance, membership.self().name(), replicaHost());
             return;
         }
         bootstrapResults.add(now -> attempt(() -> {
             long replica = acceptance.replicaOf(membership.self().name());
             replicaHost().found(acceptance, replica);
-            enterCluster(acceptance.clusterId(), replica);
-            clusterBootstrap().initialised(acceptance.clusterId(), replica);
+            enter(acceptance.clusterId(), replica);
         }));
     }
 
@@ -781,8 +690,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 replica = new SplittableRandom(seed()).nextLong(1, Long.MAX_VALUE);
                 replicaHost().join(clusterId, replica);
             }
-            enterCluster(clusterId, replica);
-            clusterBootstrap().initialised(clusterId, replica);
+            enter(clusterId, replica);
         }));
     }
 
@@ -849,6 +757,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         } catch (LogException | IllegalStateException | IllegalArgumentException e) {
             fail("this node cannot take part in consensus: " + e.getMessage());
         }
+    }
+
+    /** Enters the cluster that the directory has just recorded, and tells the bootstrap. */
+    void enter(long clusterId, long replicaId) {
+        enterCluster(clusterId, replicaId);
+        clusterBootstrap().initialised(clusterId, replicaId);
     }
 
     /** Starts this node's replica as a member of the cluster. */
@@ -964,7 +878,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         waitingForStart.clear();
     }
 
-    private void fail(String why) {
+    void fail(String why) {
         failure = why;
         advertise();
         publish(new Stopped(why));
@@ -1061,7 +975,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         Handover.Outcome outcome = handover == null ? Handover.Outcome.STAYS : handover.end();
         ReplicaHost hosts = replicaHost;
         if (outcome == Handover.Outcome.LAST && hosts != null) {
-            endCluster(hosts, ended);
+            Objects.requireNonNull(transientNode).endCluster(hosts, () -> close(ended, false));
         } else {
             close(ended, outcome == Handover.Outcome.OUT);
         }
@@ -1070,45 +984,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     /** @param forGood whether no group needs the directory any more */
     private void close(SessionsEnded ended, boolean forGood) {
-        Runnable discard = () -> {
-            if (forGood) {
-                attempt(() -> directory().whileOpen(() -> {
-                    directory().discard();
-                    return true;
-                }));
-            }
-        };
+        TransientNode own = forGood ? transientNode : null;
+        Runnable discard = own == null ? () -> {} : () -> attempt(own::discard);
         ShutdownSequence.handOver(
                 getContext(), ended, replicaHost, List.of(this::closeTransport, discard, this::closeDirectory));
-    }
-
-    /** The last voter stops acknowledging, writes a final backup, and never serves again. */
-    private void endCluster(ReplicaHost hosts, SessionsEnded ended) {
-        TransientStorage own = Objects.requireNonNull(transientStorage);
-        CompletableFuture<Backup> sealed = new CompletableFuture<>();
-        hosts.on(new ReplicaHostCommand.Freeze(sealed, true, true));
-        CompletionStage<Backup> result = sealed;
-        result.whenCompleteAsync(
-                (last, refused) -> {
-                    if (last == null) {
-                        LOG.warn("no final backup is written: reason={}", refused.getMessage());
-                        close(ended, false);
-                        return;
-                    }
-                    stopReplicas(() -> aside(() -> {
-                        boolean over = false;
-                        try {
-                            over = own.end(last);
-                        } finally {
-                            Stage reached = over ? Stage.ENDED : stage;
-                            execute(() -> {
-                                leaves(reached);
-                                close(ended, false);
-                            });
-                        }
-                    }));
-                },
-                this);
     }
 
     /** Says goodbye to observers: code of the application may run on without the actor system. */

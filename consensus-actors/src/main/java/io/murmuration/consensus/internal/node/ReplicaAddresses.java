@@ -1,14 +1,24 @@
 package io.murmuration.consensus.internal.node;
 
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.node.CoordinationActor.Described;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
+import io.murmuration.consensus.wire.GroupId;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
@@ -42,6 +52,29 @@ final class ReplicaAddresses {
         boolean due = !asking && nowNanos - dueNanos >= 0 && !(known && contacts.fixed());
         asking |= due;
         return due;
+    }
+
+    /** Asks where the replicas are, if it is time. The node gets the answer as a message. */
+    void askIfDue(
+            ActorContext<CoordinationActor.Command> node,
+            ActorRef<ClientActor.Command> client,
+            Duration patience,
+            long nowNanos) {
+        if (!asks(nowNanos)) {
+            return;
+        }
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        client.tell(new ClientActor.Call(
+                GroupId.of(Coordination.STORE),
+                (core, deadline, at) -> core.ask(Request.DescribeGroup::new, deadline, at),
+                patience.toNanos() / 2,
+                answer));
+        node.pipeToSelf(answer, (response, failure) -> {
+            if (response instanceof Response.Group group) {
+                return new Described(group.status(), "");
+            }
+            return new Described(null, failure == null ? "unexpected answer" : String.valueOf(failure.getMessage()));
+        });
     }
 
     /** Handles the status of the group. */

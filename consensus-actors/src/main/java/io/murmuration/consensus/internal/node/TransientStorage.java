@@ -12,6 +12,7 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +68,29 @@ final class TransientStorage {
 
     /** Creates the logs of a founder. The proposer also restores the groups of applications. */
     void found(Acceptance acceptance, String node) throws IOException {
+        try {
+            directory.whileOpen(() -> {
+                try {
+                    createLogs(acceptance, node);
+                    return true;
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Deletes the files of the node. Waits for a founding that is under way. */
+    void discard() {
+        directory.whileOpen(() -> {
+            directory.discard();
+            return true;
+        });
+    }
+
+    private void createLogs(Acceptance acceptance, String node) throws IOException {
         Origin origin = Objects.requireNonNull(acceptance.origin());
         TransientBackups folder = origin.backup().isEmpty() ? null : backups;
         if (folder == null && !origin.backup().isEmpty()) {
@@ -116,8 +140,8 @@ final class TransientStorage {
         TransientBackups folder = backups;
         if (folder == null) {
             directory.discard();
-            LOG.warn(
-                    "the store ends with this instance, its last voter: set murmuration.consensus.backup.dir to keep it");
+            LOG.warn("the store ends with this instance, its last voter:"
+                    + " set murmuration.consensus.backup.dir to keep it");
             return true;
         }
         Path file;

@@ -122,15 +122,15 @@ final class NodeCommand implements Callable<Integer> {
 
     @Option(
             names = "--transient",
-            description =
-                    "Take part in consensus as an instance that never comes back after it has stopped. Needs no name and no directory; --seed must list all instances.")
+            description = "Take part in consensus as an instance that never comes back after it has"
+                    + " stopped. Needs no name and no directory; --seed must list all instances.")
     private boolean isTransient;
 
     @Option(
             names = "--backup-dir",
             paramLabel = "DIR",
-            description =
-                    "Write backups to this folder, every hour. Transient nodes share it, write every minute, and continue from it after all have stopped.")
+            description = "Write backups to this folder, every hour. Transient nodes share it,"
+                    + " write every minute, and continue from it after all have stopped.")
     private @Nullable Path backupDir;
 
     @Option(

@@ -54,7 +54,8 @@ final class ShopScenario {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE account AS SELECT 0::BIGINT AS balance");
-            statement.execute("CREATE TABLE delivery (amount BIGINT PRIMARY KEY, token BIGINT, host TEXT, total BIGINT)");
+            statement.execute(
+                    "CREATE TABLE delivery (amount BIGINT PRIMARY KEY, token BIGINT, host TEXT, total BIGINT)");
             JdbcFence.create().createTable(connection);
         }
         ScheduledExecutorService customer = Executors.newSingleThreadScheduledExecutor();
@@ -122,10 +123,13 @@ final class ShopScenario {
 
     private void awaitBooked(Queue<Long> taken) {
         List<Long> missing = new ArrayList<>(taken);
-        Awaitility.await().atMost(ShopInstances.PATIENCE).pollInterval(Duration.ofMillis(250)).untilAsserted(() -> {
-            missing.removeAll(numbers(BOOKED));
-            assertThat(missing).as("orders that are not booked").isEmpty();
-        });
+        Awaitility.await()
+                .atMost(ShopInstances.PATIENCE)
+                .pollInterval(Duration.ofMillis(250))
+                .untilAsserted(() -> {
+                    missing.removeAll(numbers(BOOKED));
+                    assertThat(missing).as("orders that are not booked").isEmpty();
+                });
     }
 
     private String judge() throws IOException, SQLException {
@@ -137,11 +141,16 @@ final class ShopScenario {
         assertThat(numbers(FALLING_TOKENS)).as("tokens after a higher one").isEmpty();
         assertThat(failures).as("failures at instances that stay").isEmpty();
         List<String> logs = instances.logs();
-        assertThat(logs).filteredOn(line -> line.contains("final backup written")).hasSize(1);
-        assertThat(logs).filteredOn(line -> line.contains("StaleTokenException")).isEmpty();
+        assertThat(logs)
+                .filteredOn(line -> line.contains("final backup written"))
+                .hasSize(1);
+        assertThat(logs)
+                .filteredOn(line -> line.contains("StaleTokenException"))
+                .isEmpty();
         long bookkeepers = numbers("SELECT count(DISTINCT host) FROM delivery").get(0);
         return orders.size() + " orders and " + preorders.size() + " preorders, booked by " + bookkeepers
-                + " instances; the balance is " + numbers("SELECT balance FROM account").get(0);
+                + " instances; the balance is "
+                + numbers("SELECT balance FROM account").get(0);
     }
 
     private List<Long> numbers(String query) throws SQLException {

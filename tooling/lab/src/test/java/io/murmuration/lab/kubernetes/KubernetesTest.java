@@ -120,12 +120,19 @@ class KubernetesTest {
     void theStoreOfTheDeploymentOutlivesItsPods() throws Exception {
         String missing = PodNetwork.missing();
         assumeTrue(missing.isEmpty(), missing);
-        run("keys", "shop", "--shared", "--out", Files.createDirectories(folder.resolve("keys")).toString());
+        run(
+                "keys",
+                "shop",
+                "--shared",
+                "--out",
+                Files.createDirectories(folder.resolve("keys")).toString());
         Manifests manifests = Manifests.read(Programs.top().resolve("deploy/kubernetes/deployment.yaml"));
         try (PodNetwork network = new PodNetwork();
                 Pods pods = new Pods(manifests, network, folder)) {
             try {
-                deploy(pods, manifests.the(Deployment.class).getSpec().getTemplate().getSpec());
+                deploy(
+                        pods,
+                        manifests.the(Deployment.class).getSpec().getTemplate().getSpec());
             } catch (Exception | AssertionError e) {
                 throw new AssertionError(e.getMessage() + pods.logs(), e);
             }

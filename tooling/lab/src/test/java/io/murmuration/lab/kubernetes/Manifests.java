@@ -22,7 +22,17 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /** The objects of a file in {@code deploy/kubernetes}. Unknown fields are refused. */
 record Manifests(Map<String, HasMetadata> byKind) {
 
-    private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of("Service", Service.class, "PodDisruptionBudget", PodDisruptionBudget.class, "PersistentVolumeClaim", PersistentVolumeClaim.class, "StatefulSet", StatefulSet.class, "Deployment", Deployment.class);
+    private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of(
+            "Service",
+            Service.class,
+            "PodDisruptionBudget",
+            PodDisruptionBudget.class,
+            "PersistentVolumeClaim",
+            PersistentVolumeClaim.class,
+            "StatefulSet",
+            StatefulSet.class,
+            "Deployment",
+            Deployment.class);
 
     private static final YAMLMapper MAPPER = YAMLMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

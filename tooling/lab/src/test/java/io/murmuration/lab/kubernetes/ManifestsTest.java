@@ -90,8 +90,14 @@ class ManifestsTest {
 
         assertThat(manifests.service().getSpec().getClusterIP()).isEqualTo("None");
         assertThat(manifests.service().getSpec().getPublishNotReadyAddresses()).isTrue();
-        assertThat(deployment.getStrategy().getRollingUpdate().getMaxUnavailable().getIntVal()).isZero();
-        assertThat(pod.getContainers().get(0).getReadinessProbe().getHttpGet().getPath()).endsWith("?agreement");
+        assertThat(deployment
+                        .getStrategy()
+                        .getRollingUpdate()
+                        .getMaxUnavailable()
+                        .getIntVal())
+                .isZero();
+        assertThat(pod.getContainers().get(0).getReadinessProbe().getHttpGet().getPath())
+                .endsWith("?agreement");
         assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThan(shutdown.toSeconds());
     }
 

@@ -1,0 +1,119 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Founds and ends the cluster of a transient node. {@link TransientStorage} does the work on
+ * another thread, and the results return to the node's actor, which alone uses this.
+ */
+final class TransientNode {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransientNode.class);
+
+    private final CoordinationActor node;
+    private final TransientStorage storage;
+    private final Executor aside;
+    private String logged = "";
+
+    /** @param aside runs work that blocks */
+    TransientNode(CoordinationActor node, TransientStorage storage, Executor aside) {
+        this.node = node;
+        this.storage = storage;
+        this.aside = aside;
+    }
+
+    /** Reads what a cluster would begin with, and passes that to the bootstrap. */
+    void prepare(long request, long wallMicros) {
+        aside.execute(() -> {
+            try {
+                Acceptance.Origin origin = storage.origin(wallMicros);
+                node.toBootstrap((bootstrap, now) -> bootstrap.prepared(request, origin, now));
+            } catch (IOException | RuntimeException e) {
+                String why = String.valueOf(e.getMessage());
+                node.toBootstrap((bootstrap, now) -> {
+                    if (!why.equals(logged)) {
+                        logged = why;
+                        LOG.error("no cluster is founded: reason={}", why);
+                    }
+                    bootstrap.notPrepared(request, why, now);
+                });
+            }
+        });
+    }
+
+    void accept(Acceptance acceptance) {
+        storage.accept(acceptance);
+    }
+
+    /** Creates the logs of this founder, and then starts its replica. */
+    void found(Acceptance acceptance, String name, ReplicaHost hosts) {
+        aside.execute(() -> {
+            try {
+                storage.found(acceptance, name);
+                node.toBootstrap((bootstrap, now) -> {
+                    hosts.founded();
+                    node.enter(acceptance.clusterId(), acceptance.replicaOf(name));
+                });
+            } catch (IOException | RuntimeException e) {
+                node.toBootstrap(
+                        (bootstrap, now) -> node.fail("this node cannot found its cluster: " + e.getMessage()));
+            }
+        });
+    }
+
+    /** Starts over as an empty node if the last voter has ended the cluster. Returns whether so. */
+    boolean leavesEnded(Fleet fleet, long cluster, Runnable startOver) {
+        if (!fleet.hasEnded(cluster)) {
+            return false;
+        }
+        LOG.warn(
+                "the last voter has ended the cluster, so this node starts over: cluster={}",
+                Long.toHexString(cluster));
+        node.stopReplicas(() -> {
+            storage.discard();
+            startOver.run();
+        });
+        return true;
+    }
+
+    /** Deletes the files of a node that no group needs any more. */
+    void discard() {
+        storage.discard();
+    }
+
+    /** The last voter stops acknowledging, writes a final backup, and never serves again. */
+    void endCluster(ReplicaHost hosts, Runnable then) {
+        CompletableFuture<Backup> sealed = new CompletableFuture<>();
+        hosts.on(new ReplicaHostCommand.Freeze(sealed, true, true));
+        CompletionStage<Backup> result = sealed;
+        result.whenCompleteAsync(
+                (last, refused) -> {
+                    if (last == null) {
+                        LOG.warn("no final backup is written: reason={}", refused.getMessage());
+                        then.run();
+                    } else {
+                        node.stopReplicas(() -> aside.execute(() -> save(last, then)));
+                    }
+                },
+                node);
+    }
+
+    private void save(Backup last, Runnable then) {
+        try {
+            if (storage.end(last)) {
+                node.execute(() -> node.leaves(Stage.ENDED));
+            }
+        } finally {
+            node.execute(then);
+        }
+    }
+}
