@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 
-/** Adds deliveries to the balance. It reads and then writes, which is right only while it is alone. */
+/** Adds deliveries to the balance. It reads and then writes, so it must be alone. */
 record Bookkeeper(DataSource pool, String host, long token) {
 
     private static final String READ =

@@ -55,7 +55,8 @@ public class Shop {
         return queue.work(
                 2,
                 item -> database.update(
-                        "INSERT INTO delivery (amount) VALUES (?) ON CONFLICT DO NOTHING", Long.parseLong(item.text())));
+                        "INSERT INTO delivery (amount) VALUES (?) ON CONFLICT DO NOTHING",
+                        Long.parseLong(item.text())));
     }
 
     @Bean

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *       removed, also if no other can take its place. A leader transfers its leadership first.
  *   <li>There are more voters than configured: one becomes a learner, or is removed if it has been
  *       absent for too long.
- *   <li>A voter has left, is gone or was absent for too long: a learner that has caught up replaces it in the same
+ *   <li>A voter has left, is gone or was absent for too long: a learner replaces it in the same
  *       change, so that the number of voters neither drops nor becomes even.
  *   <li>The node of a voter may no longer vote: a learner replaces it, and it becomes a learner. A
  *       leader transfers its leadership first.

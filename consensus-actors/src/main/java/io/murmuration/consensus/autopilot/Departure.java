@@ -72,7 +72,7 @@ public final class Departure {
         return removed;
     }
 
-    /** Membership shows a majority of the voters alive, so a leader that does not answer is slow. */
+    /** Membership shows most voters alive, so a leader that does not answer is only slow. */
     public void majorityLives(long nowNanos) {
         answeredNanos = nowNanos;
     }

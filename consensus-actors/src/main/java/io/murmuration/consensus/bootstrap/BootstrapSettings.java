@@ -47,6 +47,11 @@ public record BootstrapSettings(
         }
     }
 
+    /** Returns the settings of a voter, with the usual times. */
+    public static BootstrapSettings of(String name, String endpoint, int expects, List<String> initialMembers) {
+        return new BootstrapSettings(name, endpoint, true, expects, initialMembers, 300_000_000, 500_000_000);
+    }
+
     /** Returns the settings of a node without seeds: a single voter then proposes at once (B-3). */
     public BootstrapSettings withoutSeeds() {
         return expects == 1

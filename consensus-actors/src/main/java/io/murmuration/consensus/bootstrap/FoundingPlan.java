@@ -95,7 +95,7 @@ final class FoundingPlan {
         return whyNot;
     }
 
-    /** Returns the nodes with the lowest names among those that the seeds list and that may vote. */
+    /** Returns the nodes with the lowest names among those that are listed and may vote. */
     SortedSet<String> founders() {
         return founders;
     }

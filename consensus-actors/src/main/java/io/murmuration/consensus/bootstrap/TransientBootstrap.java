@@ -203,7 +203,7 @@ public final class TransientBootstrap implements Bootstrap {
             return;
         }
         SortedSet<Long> clusters = clusters();
-        // Clients alone may be what is left of a cluster. They prove only that a founding succeeded.
+        // Clients alone may be what is left of a cluster. They prove only that it was founded.
         clusters.removeIf(cluster -> !fleet.hasReplicaOf(cluster) && acceptanceOf(cluster) == null);
         Acceptance current = acceptance;
         if (clusters.size() > 1) {

@@ -15,7 +15,6 @@ import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationEvent.Stopped;
 import io.murmuration.consensus.CoordinationEvent.Waiting;
 import io.murmuration.consensus.CoordinationSettings;
-import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.bootstrap.Acceptance;
@@ -43,7 +42,6 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSubscription;
 import io.murmuration.membership.MembershipUpdate;
 import io.murmuration.membership.Surroundings;
-import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.io.UncheckedIOException;
@@ -138,14 +136,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationActor.class);
     private static final Duration TICK = Duration.ofMillis(100);
-    private static final Duration SETTLE = Duration.ofMillis(300);
     private static final Duration RETRY = Duration.ofMillis(500);
 
     /** For how long a spare that gives its replica up waits for the leader. */
     private static final Duration GIVING_UP = Duration.ofSeconds(30);
-
-    /** Reasons for waiting that end sooner are not logged: every start has some. */
-    private static final Duration LOGGED_AFTER = Duration.ofSeconds(1);
 
     public static Behavior<Command> create(
             CoordinationSettings settings, ActorRef<ClientActor.Command> client, Premises environment) {
@@ -207,8 +201,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private String failure = "";
     private String waitingFor = "";
-    private long waitingSinceNanos;
-    private String loggedReason = "";
     private List<String> endpoints = List.of();
 
     private CoordinationActor(
@@ -326,14 +318,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             return;
         }
         CoordinationSettings.Founders founders = settings.founders();
-        BootstrapSettings bootstrapSettings = new BootstrapSettings(
-                seen.self(),
-                open.endpoint(),
-                true,
-                founders.expect(),
-                founders.initialMembers(),
-                SETTLE.toNanos(),
-                RETRY.toNanos());
+        BootstrapSettings bootstrapSettings =
+                BootstrapSettings.of(seen.self(), open.endpoint(), founders.expect(), founders.initialMembers());
         if (!ConsensusPeers.hasSeeds(membership.settings().discovery(), seen)) {
             bootstrapSettings = bootstrapSettings.withoutSeeds();
         }
@@ -367,17 +353,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             view = snapshot.view();
         } else if (viewed.update() instanceof MembershipUpdate.Changed changed && before != null) {
             view = before.apply(changed.event());
-            if (replicaHost != null
-                    && changed.event() instanceof MembershipEvent.MemberFailed failed
-                    && failed.evidence().refused()) {
-                replicaHost.tellStore(new RaftActor.Crashed(
-                        SessionOwner.processOf(failed.member().id())));
+            if (replicaHost != null) {
+                replicaHost.memberChanged(changed.event());
             }
         }
         refresh();
-        if (replicaHost != null) {
-            replicaHost.membersChanged();
-        }
         return this;
     }
 
@@ -434,7 +414,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (stale || spareWaits) {
             refresh();
         }
-        logWaiting(now);
+        eventLog.tick(now);
         Bootstrap running = clusterBootstrap;
         if (running != null && !ending) {
             running.tick(now);
@@ -448,7 +428,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 && addresses == null
                 && !stale
                 && !spareWaits
-                && waitingFor.equals(loggedReason)
+                && eventLog.isSettled()
                 && (hosts == null || !hosts.isJoining());
         if (!settled) {
             wantTick();
@@ -733,21 +713,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     public void waiting(String why) {
         if (!why.equals(waitingFor)) {
             waitingFor = why;
-            waitingSinceNanos = runtime.nowNanos();
+            eventLog.waiting(why, runtime.nowNanos());
             wantTick();
             client.tell(new ClientActor.Waiting(why));
             publish(new Waiting(why));
-        }
-    }
-
-    private void logWaiting(long now) {
-        if (!waitingFor.equals(loggedReason) && now - waitingSinceNanos >= LOGGED_AFTER.toNanos()) {
-            loggedReason = waitingFor;
-            if (waitingFor.isEmpty()) {
-                LOG.info("no longer waiting");
-            } else {
-                LOG.info("waiting: reason={}", waitingFor);
-            }
         }
     }
 
@@ -864,7 +833,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private void complete(Joined outcome) {
         joined = outcome;
         changed();
-        loggedReason = "";
+        eventLog.joined(waitingFor);
         LOG.info(
                 "joined: cluster={} replica={}",
                 Long.toHexString(outcome.clusterId()),
@@ -917,12 +886,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             if (!outdated.isEmpty()) {
                 pendingGroups.addAll(hosts.abandon(() -> rejoinAsNewReplica(outdated)));
             }
-        } else if (command instanceof Decommission.Request request) {
-            request.done().complete(null);
-        } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
-            freeze.backup().completeExceptionally(BackupCollector.nothing());
-        } else if (command instanceof ReplicaHostCommand.Observe observe) {
-            observe.figures().complete(new ReplicaHostCommand.Figures(List.of(), 0, CoordinationStats.Backups.NONE));
+        } else {
+            ReplicaHost.answerWithoutReplicas(command);
         }
         return this;
     }

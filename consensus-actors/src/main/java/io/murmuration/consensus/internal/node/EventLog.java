@@ -7,11 +7,17 @@ import org.slf4j.Logger;
 /** Logs what happens to the store. Belongs to the thread of its actor. */
 final class EventLog {
 
+    /** Reasons for waiting that end sooner are not logged: every start has some. */
+    private static final long LOGGED_AFTER_NANOS = 1_000_000_000L;
+
     private final Logger log;
     /** The leader that was logged last, and its term. Empty: none was known then. */
     private String leader = "";
 
     private long term;
+    private String waitingFor = "";
+    private long waitingSinceNanos;
+    private String loggedReason = "";
 
     EventLog(Logger log) {
         this.log = log;
@@ -50,5 +56,34 @@ final class EventLog {
         }
         leader = changed.leader();
         term = changed.term();
+    }
+
+    /** The node waits for this; empty if for nothing. */
+    void waiting(String why, long nowNanos) {
+        waitingFor = why;
+        waitingSinceNanos = nowNanos;
+    }
+
+    /** The node has joined, which ends the wait that was logged, and still waits for this. */
+    void joined(String why) {
+        waitingFor = why;
+        loggedReason = "";
+    }
+
+    /** Logs a reason for waiting that has lasted. */
+    void tick(long nowNanos) {
+        if (!isSettled() && nowNanos - waitingSinceNanos >= LOGGED_AFTER_NANOS) {
+            loggedReason = waitingFor;
+            if (waitingFor.isEmpty()) {
+                log.info("no longer waiting");
+            } else {
+                log.info("waiting: reason={}", waitingFor);
+            }
+        }
+    }
+
+    /** Returns whether ticks log nothing until the next call of another method. */
+    boolean isSettled() {
+        return waitingFor.equals(loggedReason);
     }
 }

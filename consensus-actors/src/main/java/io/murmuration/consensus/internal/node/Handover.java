@@ -98,7 +98,7 @@ final class Handover {
         if (outcome.isDone()) {
             return;
         }
-        if (hosts != null && store != null && (goal.isTransient() || store.hasLearners())) {
+        if (hosts != null && store != null && (goal.isTransient() || store.mayBeRelieved(goal.voters()))) {
             new Wait(hosts, store).look();
         } else if (hosts == null || !goal.isTransient() || hosts.hasLostStore()) {
             outcome.complete(Outcome.STAYS);

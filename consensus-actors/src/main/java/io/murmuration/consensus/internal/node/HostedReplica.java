@@ -51,9 +51,13 @@ final class HostedReplica {
         this.actor = actor;
     }
 
-    /** Returns whether a learner could take a voter's place, or is doing so. */
-    boolean hasLearners() {
-        return configuration.isJoint() || !configuration.learners().isEmpty();
+    /** Returns whether the leader may take this replica's vote when its node leaves. */
+    boolean mayBeRelieved(int wanted) {
+        int voters = configuration.voters().size();
+        return configuration.isJoint()
+                || !configuration.learners().isEmpty()
+                || voters > wanted
+                || (voters == 2 && wanted > 2);
     }
 
     List<Long> learners() {

@@ -45,6 +45,7 @@ import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Role;
+import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Bounds;
 import io.murmuration.consensus.store.Store;
@@ -54,6 +55,7 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.member.MembershipEvent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -611,8 +613,23 @@ final class ReplicaHost {
         return Surroundings.of(context.getSystem()).nowNanos();
     }
 
-    /** Has the autopilots look at the members again. */
-    void membersChanged() {
+    /** Answers a request on a node that hosts no replicas. */
+    static void answerWithoutReplicas(ReplicaHostCommand command) {
+        if (command instanceof Decommission.Request request) {
+            request.done().complete(null);
+        } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
+            freeze.backup().completeExceptionally(BackupCollector.nothing());
+        } else if (command instanceof ReplicaHostCommand.Observe observe) {
+            observe.figures().complete(new ReplicaHostCommand.Figures(List.of(), 0, CoordinationStats.Backups.NONE));
+        }
+    }
+
+    /** Tells the store of a crash, and has the autopilots look at the members again. */
+    void memberChanged(MembershipEvent event) {
+        if (event instanceof MembershipEvent.MemberFailed dead
+                && dead.evidence().refused()) {
+            tellStore(new RaftActor.Crashed(SessionOwner.processOf(dead.member().id())));
+        }
         for (HostedReplica each : replicas.values()) {
             if (each.autopilot != null) {
                 each.autopilot.tell(AutopilotActor.Wake.MEMBERS);
