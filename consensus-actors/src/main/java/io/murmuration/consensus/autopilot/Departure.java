@@ -9,6 +9,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.membership.member.MemberState;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -45,6 +46,10 @@ public final class Departure {
     private final long beganNanos;
     private final long untilNanos;
     private final Silence silence = new Silence(Duration.ofSeconds(1));
+
+    /** The nodes whose replicas were present and stayed, at some time since this one leaves. */
+    private final TreeSet<String> stayers = new TreeSet<>();
+
     private long answeredNanos;
 
     /** The leader's last entry when it first seemed that the replica may stop; 0 = it may not. */
@@ -72,7 +77,7 @@ public final class Departure {
         return removed;
     }
 
-    /** Membership shows most voters alive, so a leader that does not answer is only slow. */
+    /** Membership shows that most voters may answer, so the leader may only be slow. */
     public void majorityLives(long nowNanos) {
         answeredNanos = nowNanos;
     }
@@ -142,6 +147,7 @@ public final class Departure {
                 group.replicaInfos().stream().filter(ReplicaInfo::voter).toList();
         boolean only = voters.size() == 1 && voters.get(0).replica() == replica;
         List<ReplicaInfo> heirs = group.heirsOf(voters.get(0));
+        group.replicaInfos().stream().filter(ReplicaInfo::stays).forEach(each -> stayers.add(each.node()));
         if (only && (late || (heirs.isEmpty() && group.coming() == 0))) {
             return late ? new Step(Deed.ALONE, 0) : afterOthers(fleet, status.clusterId());
         }
@@ -165,6 +171,11 @@ public final class Departure {
     /** The last voter serves the instances that stop with it, until they have ended. */
     private Step afterOthers(Fleet fleet, long cluster) {
         for (Fleet.Instance each : fleet.instances()) {
+            if (each.member().state() == MemberState.DEAD
+                    && each.stage() == Stage.STAYING
+                    && stayers.contains(each.name())) {
+                return waitFor(each.name() + " could take the place of this node, and may only be paused");
+            }
             if (each.member().isLive()
                     && each.advertisement().clusterId() == cluster
                     && (each.stage() == Stage.LEAVING || each.stage() == Stage.OUT)

@@ -61,7 +61,8 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
             boolean left = member != null && member.state() == MemberState.LEFT;
             boolean absent = !leads && (unheard > RECENT_NANOS || left || (ended && !replica.active()));
             boolean voter = !replica.role().equals("learner");
-            boolean fit = voter || (replica.active() && !ended);
+            // The leader counts a dead voter as heard for a second, and removals take less.
+            boolean fit = voter ? !(ended && goal.isTransient()) : replica.active() && !ended;
             replicaInfos.add(new ReplicaInfo(
                     id,
                     replica.address().node(),

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  *   murmuration-NAME.TIME.rREVISION.iINDEX.backup   a backup that a node wrote
  *   murmuration-NAME.TIME.rREVISION.iINDEX.final    its mark, which is empty
  *   murmuration-NAME.ANYTHING.backup                a backup that an operator put there
+ *   murmuration-NAME.clusters                       the ids of the latest clusters, in order
  *   murmuration-NAME.RANDOM.tmp                     a backup that is being written
  *   murmuration-NAME.RANDOM.probe                   a test of the folder
  * </pre>
@@ -70,6 +71,10 @@ final class BackupNames {
         Backup.Group store = BackupReader.storeOf(summary);
         return begin + BackupFolder.TIME.format(summary.head().taken()) + ".r" + store.version() + ".i" + store.index()
                 + BACKUP;
+    }
+
+    String clusters() {
+        return begin + "clusters";
     }
 
     String temporary() {

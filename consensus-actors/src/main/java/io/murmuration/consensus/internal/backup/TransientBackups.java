@@ -8,6 +8,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -46,6 +47,10 @@ public final class TransientBackups implements BackupPlace {
      */
     public record Best(String name, long revision, boolean isFinal, Instant taken) {}
 
+    /** Stands for the end of the cluster before it, in {@link #began}. */
+    public static final long ENDED = 0;
+
+    private static final int CLUSTERS_KEPT = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(TransientBackups.class);
 
     /** A temporary file that has not changed for this long has no writer. */
@@ -232,6 +237,59 @@ public final class TransientBackups implements BackupPlace {
             channel.force(true);
         }
         syncFolder();
+    }
+
+    /**
+     * Records that these clusters began in this order, unless that is known. A cluster that is
+     * followed by another, or by {@link #ENDED}, must never serve again.
+     */
+    public void began(long... clusters) throws IOException {
+        List<String> ids = clusters();
+        List<String> before = List.copyOf(ids);
+        for (long cluster : clusters) {
+            if (cluster == ENDED || !ids.contains(familyOf(cluster))) {
+                ids.add(familyOf(cluster));
+            }
+        }
+        if (ids.equals(before)) {
+            return;
+        }
+        Path temporary = folder.resolve(names.temporary());
+        try {
+            List<String> latest = ids.subList(Math.max(0, ids.size() - CLUSTERS_KEPT), ids.size());
+            Files.write(
+                    temporary,
+                    latest,
+                    StandardOpenOption.CREATE_NEW,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.SYNC);
+            Files.move(temporary, folder.resolve(names.clusters()), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+        syncFolder();
+    }
+
+    /** Returns whether that cluster has ended, or another one was founded after it. */
+    public boolean isOver(long cluster) throws IOException {
+        List<String> ids = clusters();
+        int place = ids.indexOf(familyOf(cluster));
+        return place >= 0 && place < ids.size() - 1;
+    }
+
+    private List<String> clusters() throws IOException {
+        try (InputStream in = Files.newInputStream(folder.resolve(names.clusters()))) {
+            String text = new String(in.readNBytes(16 * CLUSTERS_KEPT), StandardCharsets.US_ASCII);
+            return new ArrayList<>(
+                    text.lines().filter(line -> line.matches("[0-9a-f]{1,8}")).toList());
+        } catch (NoSuchFileException none) {
+            return new ArrayList<>();
+        }
+    }
+
+    /** A recovery at running nodes keeps the high half of the id. */
+    private static String familyOf(long cluster) {
+        return Long.toHexString(cluster >>> Integer.SIZE);
     }
 
     private void deleteSurplus(String saved) {

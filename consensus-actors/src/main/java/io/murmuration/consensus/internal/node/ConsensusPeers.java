@@ -1,9 +1,11 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
+import io.murmuration.consensus.recovery.Lineage;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Member;
@@ -43,6 +45,18 @@ final class ConsensusPeers {
         return !discovery.method().equals(MembershipSettings.Discovery.CONFIG)
                 || !discovery.services().isEmpty()
                 || !discovery.seeds().stream().map(Optional::of).allMatch(own::equals);
+    }
+
+    /** Returns whether all nodes of that transient cluster are gone, and another one runs. */
+    static boolean isSucceeded(MembershipView view, List<DiscoveredNode> live, long clusterId) {
+        List<Long> clusters = clusters(live);
+        return clusters.size() == 1
+                && clusters.get(0) != clusterId
+                && !Lineage.continues(clusters.get(0), clusterId)
+                && live.stream().allMatch(each -> each.nodeAdvertisement().isTransient())
+                && Fleet.of(view).instances().stream()
+                        .noneMatch(each -> each.advertisement().clusterId() == clusterId
+                                && !each.advertisement().isTransient());
     }
 
     /** Returns the members as this node sees them, for others. */

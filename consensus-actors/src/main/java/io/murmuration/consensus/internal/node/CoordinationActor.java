@@ -30,7 +30,6 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.bootstrap.TransientBootstrap;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.client.ClientActor;
-import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogException;
@@ -95,7 +94,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     /** Begins to hand the replicas over, and waits for other nodes for at most {@code patience}. */
     public record Leave(Duration patience) implements Command {}
 
-    /** Completes {@code last} when the handover has ended, with whether this is the last voter. */
+    /** Completes {@code last} when the handover has ended, with whether a backup may be due. */
     public record AwaitRelief(CompletableFuture<Boolean> last) implements Command {}
 
     /** Transfers leadership, syncs the log and closes everything. */
@@ -137,9 +136,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationActor.class);
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofMillis(500);
-
-    /** For how long a spare that gives its replica up waits for the leader. */
-    private static final Duration GIVING_UP = Duration.ofSeconds(30);
 
     public static Behavior<Command> create(
             CoordinationSettings settings, ActorRef<ClientActor.Command> client, Premises environment) {
@@ -265,11 +261,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     private void begin() {
-        boolean observable = settings.role() == CoordinationSettings.Role.VOTER
-                && !settings.network().artery();
-        if (settings.client().core().endsSessionsOnCrash() && !observable) {
-            LOG.warn("client.end-sessions-on-crash has no effect: it needs role = voter and transport = sockets");
-        }
+        eventLog.warnOfUnused(settings);
         if (!settings.contacts().addresses().isEmpty()) {
             ReplicaAddresses given = new ReplicaAddresses(settings.contacts(), runtime.nowNanos());
             replicaAddresses = given;
@@ -453,7 +445,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onFoundingArrived(FoundingArrived arrived) {
         Bootstrap running = clusterBootstrap;
-        if (running != null && !ending) {
+        if (running != null && !ending && stage != Stage.OUT) {
             long now = runtime.nowNanos();
             running.receive(arrived.message(), now);
             deliverResults(now);
@@ -473,7 +465,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (settings.role() == CoordinationSettings.Role.VOTER) {
             startBootstrap(seen);
         } else {
-            joinAsClient(discoveredNodes);
+            joinAsClient(seen, discoveredNodes);
         }
         Bootstrap running = clusterBootstrap;
         Fleet fleet = settings.isTransient() ? Fleet.of(seen) : null;
@@ -517,32 +509,26 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public void giveUpReplica() {
-        Handover own = handOver(GIVING_UP);
-        CompletionStage<Handover.Outcome> ended = own.await();
-        ended.thenAcceptAsync(
-                outcome -> {
-                    if (leaving) {
-                        return;
-                    }
-                    handover = null;
-                    leaves(Stage.STAYING);
-                    if (outcome == Handover.Outcome.OUT && !recovery.isBusy()) {
-                        stopReplicas(() -> {
-                            directory().becomeClient();
-                            changed();
-                        });
-                    }
-                },
-                this);
+    public void giveUpReplica(Duration patience) {
+        CompletionStage<Handover.Outcome> ended = handOver(patience).await();
+        ended.thenAcceptAsync(this::givenUp, this);
+    }
+
+    private void givenUp(Handover.Outcome outcome) {
+        if (!leaving) {
+            handover = null;
+            leaves(Stage.STAYING);
+            if (outcome == Handover.Outcome.OUT && !recovery.isBusy()) {
+                stopReplicas(directory()::becomeClient);
+            }
+        }
     }
 
     private Handover handOver(Duration patience) {
         if (handover != null) {
             handover.end();
         }
-        Handover begun =
-                new Handover(this, settings.goal(), Timing.of(getContext().getSystem()), patience);
+        Handover begun = new Handover(this, settings.goal(), getContext().getSystem(), patience);
         handover = begun;
         begun.begin();
         return begun;
@@ -554,8 +540,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public MembershipView members() {
-        return membership.view();
+    public boolean isFounding() {
+        return failure.isEmpty()
+                && nodeAdvertisement != null
+                && nodeAdvertisement.state() == NodeAdvertisement.State.ACCEPTED;
     }
 
     @Override
@@ -568,7 +556,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         changed();
     }
 
-    private void joinAsClient(List<DiscoveredNode> discoveredNodes) {
+    private void joinAsClient(MembershipView seen, List<DiscoveredNode> discoveredNodes) {
+        if (joined != null && ConsensusPeers.isSucceeded(seen, discoveredNodes, joined.clusterId())) {
+            joined = null;
+            recovery.forget();
+        }
         if (joined != null) {
             return;
         }
@@ -791,6 +783,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         restarting = true;
         Runnable closed = () -> {
             restarting = false;
+            changed();
             replicaHost = null;
             attempt(then);
         };
@@ -923,7 +916,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private Behavior<Command> onAwaitRelief(AwaitRelief await) {
         CompletionStage<Handover.Outcome> ended =
                 Objects.requireNonNull(handover).await();
-        ended.thenAccept(outcome -> await.last().complete(outcome == Handover.Outcome.LAST));
+        ended.thenAccept(outcome -> await.last().complete(settings.isTransient() && outcome != Handover.Outcome.OUT));
         return this;
     }
 
@@ -939,10 +932,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         client.tell(new ClientActor.Drop());
         Handover.Outcome outcome = handover == null ? Handover.Outcome.STAYS : handover.end();
         ReplicaHost hosts = replicaHost;
-        if (outcome == Handover.Outcome.LAST && hosts != null) {
-            Objects.requireNonNull(transientNode).endCluster(hosts, () -> close(ended, false));
+        Runnable close = () -> close(ended, outcome == Handover.Outcome.OUT);
+        if (transientNode != null && hosts != null && hosts.isActive()) {
+            transientNode.end(hosts, outcome, close);
         } else {
-            close(ended, outcome == Handover.Outcome.OUT);
+            close.run();
         }
         return this;
     }

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import org.slf4j.Logger;
 
@@ -21,6 +22,15 @@ final class EventLog {
 
     EventLog(Logger log) {
         this.log = log;
+    }
+
+    /** Warns of a setting that has no effect on this node. */
+    void warnOfUnused(CoordinationSettings settings) {
+        boolean observable = settings.role() == CoordinationSettings.Role.VOTER
+                && !settings.network().artery();
+        if (settings.client().core().endsSessionsOnCrash() && !observable) {
+            log.warn("client.end-sessions-on-crash has no effect: it needs role = voter and transport = sockets");
+        }
     }
 
     void add(CoordinationEvent event) {

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
@@ -12,6 +13,7 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +37,8 @@ final class Handover {
         @Nullable
         ReplicaHost hosts();
 
-        MembershipView members();
+        /** Returns whether it has accepted to found a cluster that has not started here yet. */
+        boolean isFounding();
 
         /** Advertises how far the node has come. */
         void leaves(Stage stage);
@@ -62,16 +65,18 @@ final class Handover {
     private final Node node;
     private final Goal goal;
     private final Timing timing;
+    private final Membership membership;
     private final long untilNanos;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private boolean awaited;
     private int groups;
 
     /** @param patience for how long the node waits for others */
-    Handover(Node node, Goal goal, Timing timing, Duration patience) {
+    Handover(Node node, Goal goal, ActorSystem<?> system, Duration patience) {
         this.node = node;
         this.goal = goal;
-        this.timing = timing;
+        timing = Timing.of(system);
+        membership = Membership.get(system);
         untilNanos = timing.nowNanos() + patience.toNanos();
     }
 
@@ -102,6 +107,9 @@ final class Handover {
             new Wait(hosts, store).look();
         } else if (hosts == null || !goal.isTransient() || hosts.hasLostStore()) {
             outcome.complete(Outcome.STAYS);
+        } else if (node.isFounding() && timing.nowNanos() - untilNanos < 0) {
+            // The other founders count on its vote, until the proposer gives up.
+            later(this::leaveStore);
         } else if (awaited || hosts.replicaId() != 0) {
             leaveGroups(hosts);
         } else {
@@ -165,8 +173,10 @@ final class Handover {
                 return;
             }
             long now = timing.nowNanos();
-            MembershipView view = node.members();
-            boolean slow = status == null && replica.majorityLives(view);
+            MembershipView view = membership.view();
+            boolean slow = status == null
+                    && untilNanos - now > SLOW_ANSWER.toNanos() * 2
+                    && replica.majorityMayAnswer(view, goal.isTransient());
             if (slow) {
                 departure.majorityLives(now);
             }

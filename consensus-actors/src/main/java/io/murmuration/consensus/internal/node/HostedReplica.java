@@ -7,7 +7,7 @@ import io.murmuration.consensus.autopilot.JoinRetry;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.raft.Configuration;
-import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
@@ -67,13 +67,21 @@ final class HostedReplica {
                 .toList();
     }
 
-    /** Returns whether most of the voters that it knows are live members. */
-    boolean majorityLives(MembershipView view) {
-        long live = addresses.stream()
+    /**
+     * Returns whether most of the voters that it knows are live members.
+     *
+     * @param forGood whether this replica never returns. If it votes, it then also counts on dead
+     *     members, which may only be paused
+     */
+    boolean majorityMayAnswer(MembershipView view, boolean forGood) {
+        boolean needed = forGood && configuration.isVoter(replica);
+        long there = addresses.stream()
                 .filter(each -> configuration.voters().contains(each.replica()))
-                .filter(each -> view.member(each.node()).filter(Member::isLive).isPresent())
+                .flatMap(each -> view.member(each.node()).stream())
+                .filter(member -> member.isLive() || (needed && member.state() == MemberState.DEAD))
                 .count();
-        return !view.isolated() && 2 * live > configuration.voters().size();
+        return (needed || !view.isolated())
+                && 2 * there > configuration.voters().size();
     }
 
     boolean isOnlyVoter() {

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.autopilot.Spares;
 import io.murmuration.consensus.autopilot.Spares.Advice;
 import io.murmuration.consensus.bootstrap.Fleet;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +24,8 @@ final class SpareReplica {
 
         void takeReplica(long cluster);
 
-        void giveUpReplica();
+        /** @param patience for how long the node waits for the leader */
+        void giveUpReplica(Duration patience);
 
         /** Sets why the node is not ready; empty if it is. */
         void waiting(String why);
@@ -93,7 +95,7 @@ final class SpareReplica {
         Advice advice = store == null ? Advice.STAY : spares.withReplica(fleet, store.learners(), nowNanos);
         if (advice == Advice.GIVE_UP) {
             LOG.info("this node gives its replica up: enough other instances have one");
-            node.giveUpReplica();
+            node.giveUpReplica(Duration.ofSeconds(30));
         }
         return advice == Advice.WAIT;
     }

@@ -29,6 +29,7 @@ final class TransientNode {
         this.node = node;
         this.storage = storage;
         this.aside = aside;
+        storage.leaveFormerCluster();
     }
 
     /** Reads what a cluster would begin with, and passes that to the bootstrap. */
@@ -79,7 +80,7 @@ final class TransientNode {
                 "the last voter has ended the cluster, so this node starts over: cluster={}",
                 Long.toHexString(cluster));
         node.stopReplicas(() -> {
-            storage.discard();
+            storage.setAside("Cluster " + Long.toHexString(cluster) + " has ended");
             startOver.run();
         });
         return true;
@@ -90,26 +91,36 @@ final class TransientNode {
         storage.discard();
     }
 
-    /** The last voter stops acknowledging, writes a final backup, and never serves again. */
-    void endCluster(ReplicaHost hosts, Runnable then) {
+    /**
+     * Saves what would be lost with this node. The last voter stops acknowledging, writes a final
+     * backup, and never serves again. A replica that was not relieved writes an ordinary one.
+     */
+    void end(ReplicaHost hosts, Handover.Outcome outcome, Runnable then) {
+        boolean isLast = outcome == Handover.Outcome.LAST;
+        if (outcome == Handover.Outcome.OUT || (!isLast && !storage.hasBackups())) {
+            then.run();
+            return;
+        }
         CompletableFuture<Backup> sealed = new CompletableFuture<>();
-        hosts.on(new ReplicaHostCommand.Freeze(sealed, true, true));
+        hosts.on(new ReplicaHostCommand.Freeze(sealed, isLast, isLast));
         CompletionStage<Backup> result = sealed;
         result.whenCompleteAsync(
                 (last, refused) -> {
                     if (last == null) {
-                        LOG.warn("no final backup is written: reason={}", refused.getMessage());
+                        LOG.warn("no last backup is written: reason={}", refused.getMessage());
                         then.run();
                     } else {
-                        node.stopReplicas(() -> aside.execute(() -> save(last, then)));
+                        node.stopReplicas(() -> aside.execute(() -> save(last, isLast, then)));
                     }
                 },
                 node);
     }
 
-    private void save(Backup last, Runnable then) {
+    private void save(Backup last, boolean isLast, Runnable then) {
         try {
-            if (storage.end(last)) {
+            if (!isLast) {
+                storage.rescue(last);
+            } else if (storage.end(last)) {
                 node.execute(() -> node.leaves(Stage.ENDED));
             }
         } finally {

@@ -44,6 +44,45 @@ final class TransientStorage {
         backups = wanted.dir().isEmpty() ? null : new TransientBackups(Path.of(wanted.dir()), cluster, wanted.keep());
     }
 
+    /** Sets the files of a crashed process aside if their cluster is over (T-8). */
+    void leaveFormerCluster() {
+        if (backups == null || !(directory.standing() instanceof Standing.Initialised former)) {
+            return;
+        }
+        try {
+            if (backups.isOver(former.clusterId())) {
+                setAside("Cluster " + Long.toHexString(former.clusterId()) + " is over, as the backup folder says");
+            }
+        } catch (IOException e) {
+            LOG.warn("the backup folder does not say whether this cluster is over: reason={}", FileErrors.text(e));
+        }
+    }
+
+    /** Makes this an empty node. A replica may have more than any backup, so it is not deleted. */
+    void setAside(String why) {
+        if (directory.standing() instanceof Standing.Initialised) {
+            directory.setAside(why);
+            LOG.warn("log set aside: reason={}", directory.setAsideBecause());
+        }
+        directory.discard();
+    }
+
+    /** Writes a backup that is not final, of a replica that no other node has taken over. */
+    void rescue(Backup state) {
+        try {
+            LOG.info(
+                    "backup written: file={} revision={}",
+                    Objects.requireNonNull(backups).save(state),
+                    state.revision());
+        } catch (IOException e) {
+            LOG.error("backup failed: reason={}", FileErrors.text(e));
+        }
+    }
+
+    boolean hasBackups() {
+        return backups != null;
+    }
+
     /**
      * Returns what a cluster would begin with.
      *
@@ -100,6 +139,9 @@ final class TransientStorage {
         if (folder != null) {
             folder.foundedFrom(origin.backup());
         }
+        if (backups != null) {
+            backups.began(acceptance.clusterId());
+        }
         new TransientFounding(
                         acceptance.clusterId(),
                         acceptance.replicas(),
@@ -154,6 +196,7 @@ final class TransientStorage {
         }
         directory.discard();
         try {
+            folder.began(last.head().clusterId(), TransientBackups.ENDED);
             folder.markFinal(file);
             LOG.info("final backup written: file={} revision={}", file, last.revision());
         } catch (IOException e) {

@@ -45,12 +45,14 @@ final class Platform implements AutoCloseable {
     static final class Instance {
 
         final int number;
+        final MemoryDirectory disk;
         final NodeInstance process;
         final Coordination coordination;
         final CompletableFuture<?> joined;
         volatile String waiting = "";
 
-        Instance(int number, NodeInstance process) {
+        Instance(int number, MemoryDirectory disk, NodeInstance process) {
+            this.disk = disk;
             this.number = number;
             this.process = process;
             coordination = Coordination.get(process.system());
@@ -89,21 +91,29 @@ final class Platform implements AutoCloseable {
         }
         List<Instance> started = new ArrayList<>();
         for (int number = first; number < first + count; number++) {
-            Lane lane = Lane.open(loop, links, number);
-            BY_LANE.put(lane.number, this);
-            Config config = ConfigFactory.parseString("murmuration.membership { seeds = [], discovery.method = \""
-                            + Seeds.class.getName() + "\" }")
-                    .withFallback(new ClusterSettings(3, 1, settings + more).of(number, lane.number));
-            Instance instance = new Instance(
-                    number,
-                    NodeInstance.start(new NodeInstance.Start(
-                            lane, new MemoryDirectory(Node.name(number)), config, random.split())));
-            atStart.accept(instance);
-            all.add(instance);
-            running.add(instance);
-            started.add(instance);
+            started.add(run(number, new MemoryDirectory(Node.name(number)), more));
         }
         return started;
+    }
+
+    /** Starts the process of a crashed instance again, with its disk. */
+    Instance restart(Instance crashed) {
+        listed.add(Links.address(crashed.number));
+        return run(crashed.number, crashed.disk.afterCrash(), "");
+    }
+
+    private Instance run(int number, MemoryDirectory disk, String more) {
+        Lane lane = Lane.open(loop, links, number);
+        BY_LANE.put(lane.number, this);
+        Config config = ConfigFactory.parseString(
+                        "murmuration.membership { seeds = [], discovery.method = \"" + Seeds.class.getName() + "\" }")
+                .withFallback(new ClusterSettings(3, 1, settings + more).of(number, lane.number));
+        Instance instance = new Instance(
+                number, disk, NodeInstance.start(new NodeInstance.Start(lane, disk, config, random.split())));
+        atStart.accept(instance);
+        all.add(instance);
+        running.add(instance);
+        return instance;
     }
 
     List<Instance> start(int count) {
@@ -137,6 +147,16 @@ final class Platform implements AutoCloseable {
         await(CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)));
         crash(stopping);
         return time.elapsed().minus(began);
+    }
+
+    /** Pauses an instance for that long, as SIGSTOP does, and does not wait. */
+    void pause(Instance paused, Duration duration, Instance timer) {
+        paused.process.pause();
+        timer.process
+                .system()
+                .scheduler()
+                .scheduleOnce(
+                        duration, paused.process::resume, timer.process.system().executionContext());
     }
 
     void crash(List<Instance> instances) {
@@ -193,6 +213,13 @@ final class Platform implements AutoCloseable {
                 throw new AssertionError("not after " + Cluster.PATIENCE + ": " + what + describe());
             }
             time.advance(Duration.ofMillis(100));
+        }
+    }
+
+    /** Stops time as soon as the condition holds, which is checked on the nodes' thread. */
+    void awaitExactly(BooleanSupplier condition) {
+        if (!loop.pass(Cluster.PATIENCE, condition)) {
+            throw new AssertionError("not after " + Cluster.PATIENCE + describe());
         }
     }
 

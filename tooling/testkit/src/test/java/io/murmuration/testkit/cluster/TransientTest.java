@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Instances that never come back. */
 class TransientTest {
@@ -255,6 +257,94 @@ class TransientTest {
 
             assertThat(platform.await(memo(platform).ask("", ReadMode.LINEARIZABLE)))
                     .isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aCrashedInstanceDoesNotBringAFormerClusterBack() {
+        try (Platform platform = withBackups("")) {
+            Instance crashed = platform.start(3).get(0);
+            platform.crash(List.of(crashed));
+            put(platform, "after the crash");
+            platform.pass(Duration.ofMillis(100));
+            platform.stop(platform.running);
+
+            Instance again = platform.restart(crashed);
+            platform.start(2);
+
+            assertThat(platform.await(again.coordination.kv().get("key"))).isPresent();
+            assertThat(read(platform)).isEqualTo("after the crash");
+        }
+    }
+
+    @Test
+    void anOnlyVoterThatReturnsBesideItsSuccessorJoinsIt() {
+        try (Platform platform = withBackups("expect = 1")) {
+            Instance crashed = platform.start(1).get(0);
+            platform.crash(List.of(crashed));
+            platform.start(1);
+            long cluster = platform.status().clusterId();
+
+            Instance again = platform.restart(crashed);
+
+            assertThat(platform.await(again.coordination.start()).clusterId()).isEqualTo(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 0", "1, 2, 3", "3, 3, 0"})
+    void instancesThatStopWaitForOneThatIsPaused(int expect, int instances, int secondsBefore) {
+        try (Platform platform = new Platform("transient = on\nexpect = " + expect)) {
+            List<Instance> stopping = platform.start(instances - 1 + expect / 3).subList(0, instances - 1);
+            Instance stays = expect == 1 ? platform.start(1).get(0) : newest(platform);
+            put(platform, "kept");
+            platform.pass(Duration.ofSeconds(2));
+            Instance client =
+                    platform.start(1, "murmuration.consensus.role = client").get(0);
+
+            platform.pause(stays, Duration.ofSeconds(13), client);
+            platform.pass(Duration.ofSeconds(secondsBefore));
+            platform.stop(stopping);
+
+            assertThat(platform.voters()).containsExactly(stays.name());
+            assertThat(read(platform)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void foundersThatStopAfterTheirAcceptanceLeaveNoClusterWithoutAMajority() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> all = platform.launch(4, "");
+            List<Instance> accepting = all.subList(1, 3);
+            Instance witness = all.get(3);
+            platform.awaitExactly(() -> all.stream().skip(1).allMatch(each -> each.waiting.contains("the proposal")));
+            witness.process.pause();
+            platform.awaitExactly(() -> accepting.stream().allMatch(each -> each.waiting.contains("has accepted")));
+            platform.pause(all.get(0), Duration.ofMillis(500), witness);
+            witness.process.resume();
+            platform.pass(Duration.ofMillis(10));
+
+            platform.stop(accepting);
+            platform.start(1);
+
+            platform.await("three vote", () -> platform.voters().size() == 3);
+        }
+    }
+
+    @Test
+    void aMemberThatIsOnlyAClientFollowsIntoTheNextCluster() {
+        try (Platform platform = withBackups("expect = 1")) {
+            List<Instance> voter = platform.start(1);
+            put(platform, "kept");
+            Instance client =
+                    platform.start(1, "murmuration.consensus.role = client").get(0);
+            platform.listed.remove(Links.address(client.number));
+
+            platform.stop(voter);
+            platform.start(1);
+
+            platform.pass(Duration.ofSeconds(45));
+            assertThat(platform.await(client.coordination.kv().get("key"))).isPresent();
         }
     }
 
