@@ -39,6 +39,9 @@ public final class Departure {
     /** After its patience, a transient node has this long to remove its replica itself. */
     private static final long OWN_STEPS_NANOS = 2_000_000_000L;
 
+    /** A voter waits this long for gossip about a learner that it does not know. */
+    private static final long STRANGER_NANOS = 3_000_000_000L;
+
     private static final Step STOP = new Step(Deed.NOTHING, 0);
 
     private final long replica;
@@ -109,6 +112,9 @@ public final class Departure {
         } else {
             step = paused || isOld(status) ? STOP : expectedBack(group, own, nowNanos);
         }
+        if (own != null && own.voter() && !paused && (step.deed() == Deed.NOTHING || step.deed() == Deed.ALONE)) {
+            step = afterStrangers(group, fleet, step, nowNanos);
+        }
         if (step.deed() != Deed.NOTHING) {
             settledIndex = 0;
             return step.deed() != Deed.ALONE && isOver(nowNanos) ? STOP : step;
@@ -166,6 +172,18 @@ public final class Departure {
                 heirs.isEmpty() && group.coming() > 0
                         ? "another instance gets a replica, to take the place of this one"
                         : "the leader removes the replica of this node");
+    }
+
+    /** A learner may join the group before gossip has told this node whether it may vote. */
+    private Step afterStrangers(GroupView group, Fleet fleet, Step step, long nowNanos) {
+        if (nowNanos - beganNanos < STRANGER_NANOS && nowNanos - untilNanos < 0) {
+            for (ReplicaInfo each : group.replicaInfos()) {
+                if (!each.voter() && each.caughtUp() && !each.mayVote() && fleet.named(each.node()) == null) {
+                    return waitFor("this node learns whether " + each.name() + " can take its place");
+                }
+            }
+        }
+        return step;
     }
 
     /** The last voter serves the instances that stop with it, until they have ended. */
