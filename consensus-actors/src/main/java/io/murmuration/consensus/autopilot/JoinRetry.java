@@ -18,9 +18,14 @@ public final class JoinRetry {
 
     private static final int LONGEST_REST = 600;
 
+    /** While the group stays silent, the replica asks every 5 s. */
+    private static final int SILENT_TICKS = 50;
+
     private boolean asking;
     private boolean placed;
     private boolean welcome;
+    private boolean silent;
+    private int silentTicks;
     private int rest;
     private int restLeft;
 
@@ -36,16 +41,26 @@ public final class JoinRetry {
     /** The replica has not heard from the group for long. */
     public void unheard() {
         welcome = false;
+        silent = true;
+        silentTicks = 0;
+    }
+
+    /** The replica hears from the group again. Until then it may be added and removed unawares. */
+    public void heard() {
+        silent = false;
     }
 
     /** Returns whether ticks do nothing until the next call of another method. */
     public boolean isSettled() {
-        return asking || (placed && welcome);
+        return asking || (placed && welcome && !silent);
     }
 
     /** A tick has passed. Returns whether to ask now. */
     public boolean tick() {
-        if (isSettled()) {
+        if (silent && !asking && ++silentTicks >= SILENT_TICKS) {
+            unheard();
+        }
+        if (asking || (placed && welcome)) {
             return false;
         }
         if (restLeft > 0) {

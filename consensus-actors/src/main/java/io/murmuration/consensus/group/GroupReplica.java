@@ -9,11 +9,13 @@ import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.Entry;
+import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.LogStore;
 import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.raft.RaftMessage.HeartbeatReply;
 import io.murmuration.consensus.raft.RaftMessage.InstallSnapshot;
+import io.murmuration.consensus.raft.RaftMessage.ReadIndex;
 import io.murmuration.consensus.raft.RaftMessage.RequestVote;
 import io.murmuration.consensus.raft.Ready;
 import io.murmuration.consensus.raft.Ready.RoleChange;
@@ -68,6 +70,8 @@ public final class GroupReplica {
     private int announcedMoves;
     private long stranger;
     private boolean stopped;
+    private boolean votesAlone;
+    private @Nullable HardState lastHardState;
     private @Nullable StopReason failure;
 
     /**
@@ -128,6 +132,7 @@ public final class GroupReplica {
         }
         tickedNanos = nowNanos - settings.tickNanos();
         context.begin(new Raft(settings.raft(), log, state.index(), seed, nowNanos));
+        votesAlone = isOnlyVoter();
     }
 
     /**
@@ -156,7 +161,10 @@ public final class GroupReplica {
 
     /** Handles a message of another replica, except for the content of snapshots. */
     public void receive(RaftMessage message, long nowNanos) {
-        if (failure == null) {
+        // An answer would keep a replica from noticing that it was removed.
+        boolean removed =
+                message instanceof ReadIndex && !raft().configuration().contains(message.from());
+        if (failure == null && !removed) {
             try {
                 raft().step(message, nowNanos);
                 if (message instanceof RequestVote) {
@@ -438,6 +446,7 @@ public final class GroupReplica {
             }
         }
         if (append != null) {
+            lastHardState = append.hardState() == null ? lastHardState : append.hardState();
             effects.store(append);
         }
         RoleChange change = ready.roleChange();
@@ -532,13 +541,17 @@ public final class GroupReplica {
      * @throws IllegalStateException if another replica votes, or there is no complete state
      */
     public FrozenGroup seal() {
-        Configuration now = raft().configuration();
-        if (now.isJoint() || now.voters().size() != 1 || !now.isVoter(raft().id())) {
+        if (!isOnlyVoter()) {
             throw new IllegalStateException("this replica is not the only voter of group " + settings.group());
         }
         FrozenGroup last = freeze();
         close("it was the last voter, and its node stops");
         return last;
+    }
+
+    private boolean isOnlyVoter() {
+        Configuration now = raft().configuration();
+        return !now.isJoint() && now.voters().size() == 1 && now.isVoter(raft().id());
     }
 
     /** Returns the status of the group as seen by this replica. */
@@ -612,6 +625,13 @@ public final class GroupReplica {
         @Override
         public void configured(Entry entry, @Nullable String why) {
             requestDispatcher.membership.applied(entry, why);
+            boolean hadOthers = !votesAlone;
+            votesAlone = isOnlyVoter();
+            if (votesAlone && hadOthers && lastHardState != null) {
+                // A commit index is otherwise synced only with the next entry. Without it, this
+                // replica would wait after a crash for the vote of the one that has left.
+                effects.store(new StorageAppend(lastHardState, List.of(), null, List.of(), true));
+            }
             if (why == null && !raft().configuration().contains(raft().id())) {
                 effects.publish(new GroupEvent.Removed());
             }

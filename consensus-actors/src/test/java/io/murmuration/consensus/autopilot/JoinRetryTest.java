@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JoinRetryTest {
@@ -61,5 +62,21 @@ class JoinRetryTest {
         admission.unheard();
 
         assertThat(admission.tick()).isTrue();
+    }
+
+    @Test
+    void itAsksEveryFiveSecondsUntilItHearsFromTheGroup() {
+        letIn();
+        admission.unheard();
+        admission.tick();
+        admission.answered(null);
+
+        assertThat(admission.isSettled()).isFalse();
+        assertThat(IntStream.range(0, 50).filter(tick -> admission.tick())).hasSize(1);
+
+        admission.answered(null);
+        admission.heard();
+
+        assertThat(admission.isSettled()).isTrue();
     }
 }

@@ -511,6 +511,8 @@ final class ReplicaHost {
             decommissionRequests.take(each.name, request);
         } else if (event instanceof GroupEvent.QuorumLost) {
             each.admission.unheard();
+        } else if (event instanceof GroupEvent.QuorumRegained) {
+            each.admission.heard();
         } else if (event instanceof GroupEvent.StatesDiffer differ) {
             LOG.error("replica states differ: group={} index={} reason={}", each.name, differ.index(), differ.what());
         }
