@@ -22,6 +22,7 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.raft.Role;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,6 +117,12 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
     private boolean busy;
     private int restTicks;
 
+    /** A status counts the voters of both halves of a joint configuration, so none is used then. */
+    private boolean joint;
+
+    /** Whether the configuration or the leader has changed since the last look began. */
+    private boolean outdated;
+
     /** Whether a node waits for the next step. */
     private boolean hurries;
 
@@ -153,8 +161,11 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
         restTicks = 0;
         if (published.event() instanceof GroupEvent.Reconfigured changed) {
             members = changed.addresses();
+            joint = changed.configuration().isJoint();
+            outdated = true;
         } else if (published.event() instanceof GroupEvent.LeaderChanged changed) {
             leads = changed.role() == Role.LEADER && changed.ready();
+            outdated = true;
             if (!leads) {
                 lastStep = "";
                 warnings = List.of();
@@ -197,6 +208,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
 
     private Behavior<Command> look() {
         busy = true;
+        outdated = false;
         getContext()
                 .pipeToSelf(read(), (looked, failure) -> failure == null ? looked : new Looked(null, null, failure));
         return this;
@@ -223,7 +235,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
         GroupStatus status = looked.status();
         if (status == null) {
             LOG.debug("autopilot cannot read the group's status: reason={}", String.valueOf(looked.failure()));
-        } else if (leads && status.role().equals("leader")) {
+        } else if (leads && !joint && !outdated && status.role().equals("leader")) {
             observe(status);
             act(status, looked.paused());
         }
@@ -276,7 +288,13 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> {
             return admin.transfer(handOver.to());
         }
         Step.Reseat reseat = (Step.Reseat) step;
-        return admin.reseat(reseat.promote(), reseat.demote(), reseat.remove());
+        LongFunction<Request> request =
+                id -> new Request.Reseat(id, reseat.promote(), reseat.demote(), reseat.remove());
+        // Only this leader may take the step: under the next one, it may cost a voter.
+        String own = parts.self().endpoint();
+        return parts.groupClient()
+                .ask((core, deadline, now) -> core.askAt(own, request, deadline, now))
+                .thenApply(done -> null);
     }
 
     private void report(String text, boolean paused, List<String> found, String step) {
