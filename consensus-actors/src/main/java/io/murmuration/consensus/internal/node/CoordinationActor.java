@@ -38,6 +38,7 @@ import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.MembershipSubscription;
 import io.murmuration.membership.MembershipUpdate;
 import io.murmuration.membership.Surroundings;
@@ -618,8 +619,16 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     @Override
     public void lookUpSeeds() {
+        MembershipSettings.Discovery discovery = membership.settings().discovery();
         // A failure is logged by membership, and the bootstrap asks again.
-        membership.lookUpSeeds().thenAccept(seeds -> toBootstrap((own, now) -> own.listed(seeds, now)));
+        membership
+                .lookUpSeeds()
+                .thenAccept(seeds -> toBootstrap((own, now) -> {
+                    // A discovery that finds nothing yet does not show that this node is alone.
+                    if (!seeds.isEmpty() || !ConsensusPeers.hasSeeds(discovery, membership.view())) {
+                        own.listed(seeds, now);
+                    }
+                }));
     }
 
     @Override
