@@ -603,9 +603,10 @@ final class ReplicaHost {
     String whyNotHeld(StoreStatus store) {
         long held =
                 HeapShares.ofThisProcess().ofReplica(true, directory.isInHeap()).stateBytes();
-        // Locks may exceed the quota, which the heaps of the present voters allow.
+        // Locks may exceed the quota by a fifth, which the heaps of the present voters allow.
+        long room = replicaId == 0 ? held : held + held / 5;
         long taken = store.liveBytes() + store.keys() * Growth.KEY_BYTES;
-        return taken <= held || store.quotaBytes() <= held
+        return taken <= room || store.quotaBytes() <= held
                 ? ""
                 : "the heap of this node holds " + held + " bytes of the store, which takes " + taken
                         + ": start it with more than -Xmx" + HeapShares.mebibytesFor(taken, directory.isInHeap()) + "m";

@@ -57,8 +57,8 @@ final class SpareReplica {
         this.hosts = hosts;
         this.cluster = cluster;
         spares = new Spares(cluster, voters);
-        ready = hosts.replicaId() != 0;
-        if (!ready) {
+        // A founder may have restored more than its heap holds, so it asks, too.
+        if (hosts.replicaId() == 0) {
             node.waiting(ASKING);
         }
     }
@@ -86,8 +86,12 @@ final class SpareReplica {
     }
 
     private boolean withReplica(Fleet fleet, long nowNanos) {
+        if (!known || (isUnfit() && nowNanos - knownUntilNanos >= 0)) {
+            ask();
+            return true;
+        }
         Fleet.Instance self = fleet.named(fleet.self());
-        if (self != null && self.holds(cluster)) {
+        if (self != null && self.holds(cluster) && !isUnfit()) {
             // Readiness now depends on the replica that is advertised.
             becomeReady();
         }
@@ -97,7 +101,7 @@ final class SpareReplica {
             LOG.info("this node gives its replica up: enough other instances have one");
             node.giveUpReplica(Duration.ofSeconds(30));
         }
-        return advice == Advice.WAIT;
+        return advice == Advice.WAIT || isUnfit();
     }
 
     private void becomeReady() {

@@ -30,6 +30,7 @@ final class TransientNode {
         this.storage = storage;
         this.aside = aside;
         storage.leaveFormerCluster();
+        aside.execute(storage::checkFolder);
     }
 
     /** Reads what a cluster would begin with, and passes that to the bootstrap. */

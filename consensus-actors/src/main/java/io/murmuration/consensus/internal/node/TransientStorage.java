@@ -58,6 +58,17 @@ final class TransientStorage {
         }
     }
 
+    /** Logs an error now, rather than when this node is the last voter. */
+    void checkFolder() {
+        try {
+            if (backups != null) {
+                backups.checkWritable();
+            }
+        } catch (IOException e) {
+            LOG.error("this node cannot write backups: reason={}", e.getMessage());
+        }
+    }
+
     /** Makes this an empty node. A replica may have more than any backup, so it is not deleted. */
     void setAside(String why) {
         if (directory.standing() instanceof Standing.Initialised) {

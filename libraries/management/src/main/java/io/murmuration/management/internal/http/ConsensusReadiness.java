@@ -45,6 +45,12 @@ final class ConsensusReadiness {
             String why = lost.isEmpty() ? store.waiting() : lost;
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
         }
+        if (advertised()
+                        .filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT)
+                        .isPresent()
+                && !store.waiting().isEmpty()) {
+            return Optional.of(store.waiting());
+        }
         if (isTransientClient() && store.waiting().isEmpty()) {
             wanted = 0; // it stays ready when it gets a replica
             return Optional.empty();
@@ -52,10 +58,13 @@ final class ConsensusReadiness {
         return store.isClient() ? Optional.empty() : behind(store, leader.get());
     }
 
-    private boolean isTransientClient() {
+    private Optional<NodeAdvertisement> advertised() {
         MembershipView view = node.view();
-        return view.member(view.self())
-                .flatMap(NodeAdvertisement::of)
+        return view.member(view.self()).flatMap(NodeAdvertisement::of);
+    }
+
+    private boolean isTransientClient() {
+        return advertised()
                 .filter(own ->
                         own.isTransient() && own.state() == NodeAdvertisement.State.INITIALISED && own.replicaId() == 0)
                 .isPresent();
