@@ -24,7 +24,7 @@ final class SpareReplica {
 
         void takeReplica(long cluster);
 
-        /** @param patience for how long the node waits for the leader */
+        /** Has the leader remove the replica, and waits for that for at most this long. */
         void giveUpReplica(Duration patience);
 
         /** Sets why the node is not ready; empty if it is. */
