@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             SimulateRaftCommand.class,
             SimulateStackCommand.class,
+            SimulateDeploymentsCommand.class,
             SimulateScenarioCommand.class,
             SimulateAlgorithmsCommand.class,
             SimulateCompareCommand.class

@@ -11,6 +11,7 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Bounds;
 import io.murmuration.consensus.watch.WatchLimits;
 import io.murmuration.consensus.wire.GroupId;
+import io.murmuration.lab.raft.Contents;
 import io.murmuration.lab.raft.SnapshotContent;
 import io.murmuration.lab.simulation.PlannedCluster;
 import io.murmuration.lab.simulation.Simulation;

@@ -19,6 +19,7 @@ import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.watch.WatchHub;
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.lab.raft.Contents;
 import io.murmuration.lab.raft.ReplicaClock;
 import io.murmuration.lab.raft.SnapshotContent;
 import io.murmuration.lab.raft.SnapshotMover;

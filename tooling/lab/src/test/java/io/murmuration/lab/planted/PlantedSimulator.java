@@ -9,6 +9,7 @@ final class PlantedSimulator {
 
     private static final String RAFT = "io.murmuration.lab.raft.RaftSeeds";
     private static final String STACK = "io.murmuration.lab.stack.StackSeeds";
+    private static final String DEPLOYMENTS = "io.murmuration.lab.deploy.DeploySeeds";
     private static final String MODELS = "io.murmuration.lab.compare.AlgorithmSeeds";
 
     private final SeedSimulator simulator;
@@ -31,6 +32,11 @@ final class PlantedSimulator {
     /** Returns that of the whole stack. */
     static PlantedSimulator ofStackWith(Sources sources, Bug bug) {
         return new PlantedSimulator(STACK, MemoryCompiler.compile(sources.with(bug)));
+    }
+
+    /** Returns that of deployments. */
+    static PlantedSimulator ofDeploymentsWith(Sources sources, Bug bug) {
+        return new PlantedSimulator(DEPLOYMENTS, MemoryCompiler.compile(sources.with(bug)));
     }
 
     /** Returns that of the model which the bug names as its pitfall. */

@@ -24,6 +24,7 @@ final class Sources {
             "io.murmuration.services.",
             "io.murmuration.lab.algorithms.",
             "io.murmuration.lab.compare.",
+            "io.murmuration.lab.deploy.",
             "io.murmuration.lab.model.",
             "io.murmuration.lab.raft.",
             "io.murmuration.lab.stack.",

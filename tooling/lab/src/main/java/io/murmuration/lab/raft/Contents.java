@@ -1,18 +1,17 @@
-package io.murmuration.lab.stack;
+package io.murmuration.lab.raft;
 
 import io.murmuration.consensus.machine.Chunks;
-import io.murmuration.lab.raft.SnapshotContent;
 import java.io.ByteArrayOutputStream;
 import java.util.SplittableRandom;
 
 /** Converts snapshots between chunks and bytes. */
-final class Contents {
+public final class Contents {
 
     private static final int MAX_CHUNK = 3_000;
 
     private Contents() {}
 
-    static SnapshotContent read(Chunks chunks) {
+    public static SnapshotContent read(Chunks chunks) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (byte[] chunk = chunks.next(); chunk != null; chunk = chunks.next()) {
             all.writeBytes(chunk);
@@ -21,7 +20,7 @@ final class Contents {
     }
 
     /** Returns the content in chunks of other sizes than it was written in, as a disk may do. */
-    static Chunks cut(SnapshotContent content, SplittableRandom random) {
+    public static Chunks cut(SnapshotContent content, SplittableRandom random) {
         int[] at = {0};
         SplittableRandom lengths = random.split();
         return () -> {

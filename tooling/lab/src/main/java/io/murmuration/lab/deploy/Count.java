@@ -1,0 +1,20 @@
+package io.murmuration.lab.deploy;
+
+/** What the runs count, besides their actions. */
+enum Count {
+    INSTANCES,
+    WRITES,
+    READS,
+    CLUSTERS,
+    CLUSTERS_FROM_FINAL_BACKUP,
+    CLUSTERS_FROM_OTHER_BACKUP,
+    HANDOVERS,
+    REPLICAS_GIVEN_UP,
+    FALSE_DEATHS,
+    FAULTS_IN_FOUNDING,
+    FAULTS_IN_HANDOVER,
+    /** Voters that ended without a handover, because a fault kept them from a majority. */
+    VOTERS_CUT_OFF,
+    MAJORITIES_LOST,
+    LASTING_RUNS
+}

@@ -1,0 +1,125 @@
+package io.murmuration.lab.deploy;
+
+import io.murmuration.consensus.autopilot.Goal;
+import io.murmuration.lab.simulation.Fault;
+import io.murmuration.lab.simulation.Plan;
+import io.murmuration.lab.simulation.SeedRun;
+import io.murmuration.lab.simulation.Timeline;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * One deployment, derived from its seed.
+ *
+ * @param instances how many start first
+ * @param faults played in order. A fault waits for a moment of the founding or step after it
+ * @param gossipNanos a rumour takes one to four times as long
+ * @param spreadNanos instances that start together do so within this time
+ */
+record DeployPlan(
+        long seed,
+        int instances,
+        int expect,
+        Set<Feature> features,
+        long gossipNanos,
+        long spreadNanos,
+        List<Fault<Action>> faults)
+        implements Plan<Action> {
+
+    enum Feature {
+        ZONES,
+        BACKUPS,
+        /** Each instance sees the list of the seeds as it was up to three seconds ago. */
+        LATE_SEEDS,
+        /** The nodes are not transient, but get new names all the same. */
+        LASTING
+    }
+
+    static final long MILLI = 1_000_000;
+    static final long SECOND = 1_000 * MILLI;
+
+    /** Returns a run of transient instances without steps and faults. */
+    static DeployPlan quiet(int instances) {
+        return new DeployPlan(1, instances, 3, Set.of(), 50 * MILLI, 0, List.of());
+    }
+
+    static DeployPlan draw(long seed) {
+        SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 0xDE);
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (Feature each : Feature.values()) {
+            if (random.nextInt(each == Feature.LASTING ? 8 : 2) == 0) {
+                features.add(each);
+            }
+        }
+        boolean lasting = features.contains(Feature.LASTING);
+        int expect = lasting || random.nextInt(3) > 0 ? 3 : 1;
+        int instances = lasting ? expect : expect + random.nextInt(random.nextBoolean() ? 3 : 6);
+        List<Action> steps = lasting
+                ? List.of(Action.SURGE, Action.BLUE_GREEN)
+                : List.of(Action.SURGE, Action.ONE_DOWN, Action.BLUE_GREEN, Action.SCALE, Action.RECREATE);
+        List<Action> troubles = List.of(Action.RESTART, Action.PARTITION, Action.CRASH);
+        List<Fault<Action>> actions = new ArrayList<>();
+        int count = 1 + random.nextInt(2);
+        for (int step = 0; step <= count; step++) {
+            for (int faults = random.nextInt(5) / 2; faults > 0; faults--) {
+                // A lasting founder that is lost for good needs an operator.
+                Action kind = troubles.get(random.nextInt(lasting && step == 0 ? 2 : 3));
+                actions.add(Fault.draw(random, actions.size(), kind, 2 * SECOND));
+            }
+            // The first step is the founding.
+            Action kind = step == 0 ? Action.RECREATE : steps.get(random.nextInt(steps.size()));
+            actions.add(Fault.draw(random, actions.size(), kind, 2 * SECOND));
+        }
+        long gossip = (random.nextInt(3) == 0 ? 250 : 40) * MILLI;
+        long spread = random.nextBoolean() ? 20 * MILLI : 2 * SECOND;
+        return new DeployPlan(seed, instances, expect, features, gossip, spread, List.copyOf(actions));
+    }
+
+    boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    /** Returns whether rumours, messages and writes to a disk always take the same time. */
+    boolean isSteady() {
+        return spreadNanos == 0;
+    }
+
+    boolean isTransient() {
+        return !has(Feature.LASTING);
+    }
+
+    Goal goal() {
+        return new Goal(3, (isTransient() ? 600 : 5) * SECOND, isTransient(), List.of());
+    }
+
+    @Override
+    public String size() {
+        return instances + " instances, expect " + expect;
+    }
+
+    @Override
+    public double driftRatio() {
+        return 0;
+    }
+
+    @Override
+    public DeployPlan without(Enum<?> feature) {
+        Set<Feature> kept = EnumSet.noneOf(Feature.class);
+        kept.addAll(features);
+        kept.remove(feature);
+        return new DeployPlan(seed, instances, expect, kept, gossipNanos, spreadNanos, faults);
+    }
+
+    @Override
+    public DeployPlan withFaults(List<Fault<Action>> kept) {
+        return new DeployPlan(seed, instances, expect, features, gossipNanos, spreadNanos, List.copyOf(kept));
+    }
+
+    @Override
+    public SeedRun run(Timeline timeline) {
+        return new Deployment(this, timeline).result(Invariant.SOUND);
+    }
+}

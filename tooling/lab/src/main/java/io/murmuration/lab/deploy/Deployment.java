@@ -1,0 +1,476 @@
+package io.murmuration.lab.deploy;
+
+import io.murmuration.lab.raft.VirtualDisk;
+import io.murmuration.lab.simulation.Fault;
+import io.murmuration.lab.simulation.PlannedCluster;
+import io.murmuration.lab.simulation.Tally;
+import io.murmuration.lab.simulation.Timeline;
+import io.murmuration.lab.simulation.Violation;
+import io.murmuration.membership.member.Address;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Plays a {@link DeployPlan}: starts and stops pods like an orchestrator, and injects faults. */
+final class Deployment extends PlannedCluster<DeployPlan> {
+
+    private static final long MILLI = DeployPlan.MILLI;
+    private static final long SECOND = DeployPlan.SECOND;
+    private static final long PATIENCE = 120 * SECOND;
+    private static final int WRITERS = 2;
+    private static final int MAX_INSTANCES = 8;
+
+    /** A fault, and the number of moments that it lets pass. */
+    private static final class Armed {
+        final Fault<Action> fault;
+        int passes;
+
+        Armed(Fault<Action> fault) {
+            this.fault = fault;
+            passes = (int) (fault.strength() * fault.strength() * 12);
+        }
+    }
+
+    final Judge judge = new Judge(this);
+    final BackupShelf backups = new BackupShelf();
+
+    private final SplittableRandom random = simulation().random("deployment");
+    private final List<Writer> writers = new ArrayList<>();
+    private final List<Pod> pods = new ArrayList<>();
+    private final Map<String, Pod> byName = new HashMap<>();
+    private final Map<String, Pod> byEndpoint = new HashMap<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Armed> armed = new ArrayList<>();
+    private final List<Fault<Action>> partitions = new ArrayList<>();
+    private int starting;
+    private int faultsUnderWay;
+    private long lastFaultNanos = Long.MIN_VALUE;
+    private long stepNanos;
+    private @Nullable Violation broken;
+
+    Deployment(DeployPlan plan, Timeline timeline) {
+        super(plan, timeline);
+        for (int i = 0; i < WRITERS; i++) {
+            writers.add(new Writer(this, i));
+        }
+    }
+
+    @Override
+    protected void run() {
+        try {
+            tally().add(Count.LASTING_RUNS, plan().isTransient() ? 0 : 1);
+            writers.forEach(Writer::work);
+            for (Fault<Action> action : plan().faults()) {
+                if (action.kind().isFault()) {
+                    armed.add(new Armed(action));
+                } else if (!step(action)) {
+                    return;
+                }
+            }
+            settle();
+        } finally {
+            tally().add(Tally.Common.EVENTS, simulation().events());
+        }
+    }
+
+    /** Returns false if the run is over, because lasting nodes have lost their majority. */
+    private boolean step(Fault<Action> step) {
+        stepNanos = nowNanos();
+        note("deployment", pods.isEmpty() ? "begins" : step.kind().name());
+        if (pods.isEmpty()) {
+            start(plan().instances());
+        } else {
+            tally().add(step.kind());
+            change(step);
+        }
+        awaitReady();
+        // A fault that has found no moment strikes between the steps.
+        List.copyOf(armed).forEach(each -> strike(each, null, 0));
+        simulation().runUntil(nowNanos() + step.atNanos());
+        return repair();
+    }
+
+    private void change(Fault<Action> step) {
+        List<Pod> old = staying();
+        int size = old.size() + starting;
+        boolean patient = step.isOfLeader();
+        switch (step.kind()) {
+            case SURGE -> {
+                for (Pod pod : old) {
+                    if (pod.exists() && !isLost()) {
+                        start(1);
+                        awaitReady();
+                        retire(List.of(pod), patient);
+                    }
+                }
+            }
+            case ONE_DOWN -> {
+                for (Pod pod : old) {
+                    if (pod.exists() && !isLost()) {
+                        retire(List.of(pod), patient);
+                        start(1);
+                        awaitReady();
+                    }
+                }
+            }
+            case BLUE_GREEN -> {
+                start(size);
+                awaitReady();
+                retire(old, patient);
+            }
+            case SCALE -> {
+                int wanted = 1 + (int) (step.strength() * step.strength() * MAX_INSTANCES);
+                start(wanted - size);
+                while (old.size() > wanted) {
+                    stop(old.remove(random.nextInt(old.size())));
+                }
+            }
+            default -> recreate(patient);
+        }
+    }
+
+    /** Stops pods. One that has crashed meanwhile was replaced, and its replacement stays. */
+    private void retire(List<Pod> old, boolean patient) {
+        old.forEach(this::stop);
+        if (patient) {
+            await(() -> old.stream().noneMatch(Pod::exists), () -> old + " do not end");
+        }
+    }
+
+    private void recreate(boolean patient) {
+        await(() -> starting == 0, () -> "instances do not start");
+        List<Pod> old = staying();
+        retire(old, patient);
+        simulation().runUntil(nowNanos() + random.nextLong(500 * MILLI));
+        start(Math.min(MAX_INSTANCES, Math.max(old.size(), plan().expect())));
+    }
+
+    private boolean hasCluster() {
+        return pods.stream().anyMatch(pod -> pod.exists() && pod.known != 0 && judge.lives(pod.known));
+    }
+
+    /**
+     * Returns whether an instance waits for a cluster that faults have ended. The judge has checked
+     * that no orderly stop did.
+     */
+    private boolean isLost() {
+        for (Pod pod : pods) {
+            if (pod.exists() && !pod.stopping && pod.known != 0 && !judge.lives(pod.known)) {
+                if (!judge.hasEnded(pod.known) || hadFaultSince(stepNanos)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Replaces all instances of a cluster that is lost, as its operator would. */
+    private boolean repair() {
+        while (isLost()) {
+            note("deployment", "has lost its majority");
+            tally().add(Count.MAJORITIES_LOST);
+            if (!plan().isTransient()) {
+                return false;
+            }
+            await(
+                    () -> faultsUnderWay == 0 && pods.stream().noneMatch(pod -> pod.exists() && pod.stopping),
+                    () -> "faults or instances do not end");
+            stepNanos = nowNanos();
+            recreate(true);
+            awaitReady();
+        }
+        return true;
+    }
+
+    private void awaitReady() {
+        await(() -> isLost() || isReady(), () -> staying() + " do not get ready");
+        // The orchestrator probes from time to time.
+        simulation().runUntil(nowNanos() + 100 * MILLI + random.nextLong(200 * MILLI));
+    }
+
+    private boolean isReady() {
+        List<Pod> staying = staying();
+        if (staying.size() + starting < plan().expect() && !hasCluster()) {
+            // Too few instances are left to found a cluster.
+            start(1);
+        }
+        return starting == 0 && staying.stream().allMatch(Pod::isReady);
+    }
+
+    /** Lets the faults end. Then the cluster must be complete, and have all that it owes. */
+    private void settle() {
+        armed.clear();
+        if (pods.isEmpty()) {
+            start(plan().instances());
+        }
+        await(() -> faultsUnderWay == 0, () -> "faults do not end");
+        do {
+            if (!repair()) {
+                return;
+            }
+            await(() -> isLost() || unsettled().isEmpty(), this::unsettled);
+        } while (isLost());
+        long written = tally().get(Count.WRITES);
+        await(() -> tally().get(Count.WRITES) > written, () -> "no write succeeds");
+        long since = nowNanos();
+        writers.get(0).read(() -> {});
+        await(() -> judge.hasReadSince(since), () -> "no read succeeds");
+    }
+
+    private String unsettled() {
+        boolean calm = isReady() && pods.stream().noneMatch(pod -> pod.exists() && pod.stopping);
+        return calm ? judge.unsettled(staying()) : staying() + " do not get ready";
+    }
+
+    /** Founds a cluster, scales it up, and returns how many messages its leader sends per write. */
+    LongSummaryStatistics messagesOfLeader(int instances, int writes) {
+        for (int size : List.of(plan().instances(), instances)) {
+            start(size - pods.size());
+            await(() -> unsettled().isEmpty(), this::unsettled);
+        }
+        Writer writer = writers.get(0);
+        writer.write(() -> {});
+        simulation().runUntil(nowNanos() + 100 * MILLI);
+        Node leader = Objects.requireNonNull(leader());
+        LongSummaryStatistics messages = new LongSummaryStatistics();
+        for (int i = 0; i < writes; i++) {
+            long before = leader.sent;
+            writer.write(() -> {});
+            simulation().runUntil(nowNanos() + 20 * MILLI);
+            messages.accept(leader.sent - before);
+        }
+        return messages;
+    }
+
+    private void await(BooleanSupplier condition, Supplier<String> failure) {
+        long until = nowNanos() + PATIENCE;
+        while (!condition.getAsBoolean()) {
+            Invariant.PROGRESS.require(nowNanos() < until, failure);
+            simulation().runUntil(nowNanos() + 100 * MILLI);
+        }
+    }
+
+    private List<Pod> staying() {
+        List<Pod> staying = new ArrayList<>(pods);
+        staying.removeIf(pod -> !pod.exists() || pod.stopping);
+        return staying;
+    }
+
+    private void start(int count) {
+        for (int i = 0; i < count; i++) {
+            starting++;
+            after(random.nextLong(1 + plan().spreadNanos()), () -> {
+                starting--;
+                Pod pod = new Pod(simulation(), WRITERS + pods.size(), plan());
+                pods.add(pod);
+                byName.put(pod.name, pod);
+                byEndpoint.put(pod.endpoint, pod);
+                tally().add(Count.INSTANCES);
+                launch(pod);
+            });
+        }
+    }
+
+    private void launch(Pod pod) {
+        Node node = new Node(this, pod, random.split());
+        pod.node = node;
+        nodes.add(node);
+        node.start();
+    }
+
+    private void stop(Pod pod) {
+        if (pod.exists() && !pod.stopping) {
+            pod.stopping = true;
+            pod.heirs = staying().stream().filter(Pod::isReady).toList();
+            if (pod.node == null) {
+                remove(pod);
+            } else {
+                pod.node.stop();
+            }
+        }
+    }
+
+    private void kill(Pod pod) {
+        Node node = pod.node;
+        if (node != null) {
+            if (node.replica != null) {
+                node.replica.disconnect();
+            }
+            node.running = false;
+            nodes.remove(node);
+            pod.node = null;
+            // The real log keeps all in memory that it has not synced.
+            pod.disk.crash(VirtualDisk.Loss.UNSYNCED);
+        }
+    }
+
+    /** Ends a pod with its disk. */
+    void remove(Pod pod) {
+        note(pod.name, "is gone");
+        kill(pod);
+        pod.goneNanos = nowNanos();
+    }
+
+    /** A node is in the middle of a founding or a handover. Faults and writes are aimed here. */
+    void moment(Node node, Count during) {
+        if (random.nextInt(4) == 0 || node.isEnding()) {
+            Writer writer = writers.get(random.nextInt(WRITERS));
+            writer.after(0, () -> writer.write(() -> {}));
+        }
+        for (Armed each : List.copyOf(armed)) {
+            if (each.passes-- == 0) {
+                tally().add(during);
+                // Most strike within the few round trips of a change.
+                strike(each, node.pod, each.fault.atNanos() / (each.fault.number() % 3 == 0 ? 8 : 100));
+            }
+        }
+    }
+
+    private void strike(Armed due, @Nullable Pod actor, long delayNanos) {
+        Fault<Action> fault = due.fault;
+        armed.remove(due);
+        faultsUnderWay++;
+        after(delayNanos, () -> {
+            Runnable end = fault.kind() == Action.PARTITION ? split(fault) : crash(fault, victim(fault, actor));
+            after(fault.lengthNanos(), () -> {
+                end.run();
+                faultsUnderWay--;
+                lastFaultNanos = nowNanos();
+            });
+        });
+    }
+
+    /** Returns the node whose moment it is, the leader, or any. */
+    private @Nullable Pod victim(Fault<Action> fault, @Nullable Pod actor) {
+        Node leader = leader();
+        int choice = (int) (fault.choice() & 0xFF);
+        if (choice % 3 == 0 && actor != null && actor.node != null) {
+            return actor;
+        } else if (choice % 3 == 1 && leader != null) {
+            return leader.pod;
+        }
+        return nodes.isEmpty() ? null : nodes.get(choice / 3 % nodes.size()).pod;
+    }
+
+    private @Nullable Node leader() {
+        return nodes.stream()
+                .filter(node -> node.replica != null && node.replica.pilot.leads())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns what ends the fault. */
+    private Runnable crash(Fault<Action> fault, @Nullable Pod pod) {
+        if (pod == null) {
+            return () -> {};
+        }
+        tally().add(fault.kind());
+        note(pod.name, "crashes");
+        if (fault.kind() == Action.CRASH || pod.stopping) {
+            remove(pod);
+            start(pod.stopping ? 0 : 1);
+            return () -> {};
+        }
+        kill(pod);
+        return () -> {
+            if (pod.exists()) {
+                launch(pod);
+            }
+        };
+    }
+
+    private Runnable split(Fault<Action> fault) {
+        tally().add(Action.PARTITION);
+        partitions.add(fault);
+        note(
+                "network",
+                "splits off "
+                        + nodes.stream().filter(node -> side(fault, node.place)).toList());
+        return () -> {
+            note("network", "heals");
+            partitions.remove(fault);
+            nodes.forEach(node -> node.after(random.nextLong(SECOND), node.gossip::refute));
+        };
+    }
+
+    private static boolean side(Fault<Action> partition, int place) {
+        return partition.side(place % (Long.SIZE - Fault.SIDES_FROM_BIT));
+    }
+
+    boolean connects(int from, int to) {
+        for (int i = 0; i < partitions.size(); i++) {
+            if (side(partitions.get(i), from) != side(partitions.get(i), to)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean hadFaultSince(long nanos) {
+        return faultsUnderWay > 0 || lastFaultNanos >= nanos;
+    }
+
+    /** Returns the addresses that the seeds listed at that time. */
+    List<Address> seeds(long atNanos) {
+        List<Address> listed = new ArrayList<>();
+        for (Pod pod : pods) {
+            if (pod.startNanos <= atNanos && atNanos < pod.goneNanos) {
+                listed.add(pod.address);
+            }
+        }
+        return listed;
+    }
+
+    List<String> replicaEndpoints() {
+        return nodes.stream()
+                .filter(node -> node.replica != null)
+                .map(node -> node.pod.endpoint)
+                .toList();
+    }
+
+    List<Node> nodes() {
+        return nodes;
+    }
+
+    Pod podAt(String endpoint) {
+        return Objects.requireNonNull(byEndpoint.get(endpoint), endpoint);
+    }
+
+    Pod podNamed(String name) {
+        return Objects.requireNonNull(byName.get(name), name);
+    }
+
+    boolean isFounder(Pod pod) {
+        return pod.place < WRITERS + plan().instances();
+    }
+
+    boolean hasBackups() {
+        return plan().has(DeployPlan.Feature.BACKUPS) && plan().isTransient();
+    }
+
+    long wallMicros() {
+        return 1_700_000_000_000_000L + nowNanos() / 1_000;
+    }
+
+    void after(long nanos, Runnable work) {
+        simulation().at(nowNanos() + nanos, (kind, value) -> work.run(), 0, 0);
+    }
+
+    /** Notes a violation within a turn of a replica, which would catch an exception. */
+    void broke(Violation violation) {
+        broken = broken == null ? violation : broken;
+    }
+
+    void checkBroken() {
+        if (broken != null) {
+            throw broken;
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.murmuration.lab.deploy;
+
+import io.murmuration.lab.simulation.Guarantee;
+
+/** The guarantees of a deployment. */
+public enum Invariant implements Guarantee {
+    WRITES_KEPT("no acknowledged write is lost while a majority lives, or after a final backup"),
+    ONE_CLUSTER("a cluster answers only when those before it have ended or lost their majority"),
+    TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
+    VOTERS_KEPT("a crash never lowers the number of voters"),
+    HANDED_OVER("a voter that stops in order and reaches a majority is no voter when it ends"),
+    GRACE("an instance that stops in order ends within its grace period"),
+    PROGRESS("while a majority lives, instances get ready, and the cluster gets its voters and spares"),
+    SOUND("nothing throws an exception");
+
+    private final String rule;
+
+    Invariant(String rule) {
+        this.rule = rule;
+    }
+
+    @Override
+    public String rule() {
+        return rule;
+    }
+}

@@ -1,0 +1,61 @@
+package io.murmuration.lab.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.lab.simulation.SeedPool;
+import io.murmuration.lab.simulation.SeedReport;
+import io.murmuration.lab.simulation.SeedRun;
+import io.murmuration.lab.simulation.SeedSimulator;
+import io.murmuration.lab.simulation.Timeline;
+import java.util.LongSummaryStatistics;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Deployments with crashes and partitions. More seeds with {@code -Dmurmuration.seeds=5000}, or
+ * with {@code murmuration simulate deployments}. Each turn of continuous integration has its own.
+ */
+class DeploymentSimulationTest {
+
+    private static final SeedSimulator SIMULATOR = new DeploySeeds();
+    private static final int SEEDS = Integer.getInteger("murmuration.seeds", 200);
+    private static final int FIRST = 1 + SEEDS * Integer.getInteger("murmuration.turn", 0);
+
+    @Test
+    void writesAreKeptTokensRiseAndThereIsOneClusterAtATime() {
+        SeedReport report = SIMULATOR.run(FIRST, FIRST + SEEDS - 1, SeedPool.Limits.none());
+
+        assertThat(report.failures())
+                .as(() -> String.join(
+                        "\n", SIMULATOR.explain(report.failures().get(0).seed())))
+                .isEmpty();
+        assertThat(report.counted()).as("seeds with writes").isGreaterThanOrEqualTo(SEEDS * 95L / 100);
+        assertThat(report.missing()).isEmpty();
+    }
+
+    @Test
+    void theLeaderOf500InstancesSendsNoMoreThanThatOfFive() {
+        int writes = 100;
+        Deployment small = new Deployment(DeployPlan.quiet(5), Timeline.NONE);
+        Deployment large = new Deployment(DeployPlan.quiet(5), Timeline.NONE);
+
+        LongSummaryStatistics ofFive = small.messagesOfLeader(5, writes);
+        LongSummaryStatistics of500 = large.messagesOfLeader(500, writes);
+
+        assertThat(large.nodes()).hasSize(500);
+        assertThat(large.tally().get(Count.WRITES)).isGreaterThan(writes);
+        // The entry and its commit for four replicas, and the answer.
+        assertThat(of500.getMin()).isEqualTo(ofFive.getMin()).isEqualTo(9);
+        // Heartbeats and probes come on top, and fall between the writes by chance.
+        assertThat(of500.getSum()).isLessThan(ofFive.getSum() * 11 / 10);
+    }
+
+    @Test
+    void theSameSeedGivesTheSameTraceWrittenDownOrNot() {
+        SeedRun written = DeployPlan.draw(3).run(new Timeline(120, 60));
+
+        assertThat(written.timeline()).isNotEmpty();
+        assertThat(written.traceHash())
+                .isEqualTo(SIMULATOR.run(3).traceHash())
+                .isNotEqualTo(SIMULATOR.run(4).traceHash());
+    }
+}

@@ -1,0 +1,47 @@
+package io.murmuration.lab.planted;
+
+import java.util.List;
+
+/** Bugs of foundings, handovers and the end of a cluster. */
+final class DeploymentBugs {
+
+    static final List<Bug> ALL = List.of(
+            Bug.of("founding", "the proposer asks no witnesses")
+                    .at(
+                            "bootstrap.TransientBootstrap",
+                            "names.removeAll(accepted);",
+                            "names.removeAll(accepted); names.retainAll(plan().founders());")
+                    .foundBy("ONE_CLUSTER", "PROGRESS"),
+            Bug.of("founding", "founders do not wait for a silent address")
+                    .at("bootstrap.FoundingPlan", "else if (!silent.isEmpty())", "else if (silent.size() < 0)")
+                    .foundBy("ONE_CLUSTER", "PROGRESS"),
+            Bug.of("founding", "a new cluster does not continue at the clock")
+                    .at(
+                            "internal.backup.TransientFounding",
+                            "former.continued(founders, new Succession(startMicros, isFinal))",
+                            "former.continued(founders, new Succession(1, isFinal))")
+                    .foundBy("TOKENS_RISE"),
+            Bug.of("handover", "the last voter acknowledges after its backup")
+                    .at("group.GroupReplica", "close(\"it was the last voter, and its node stops\");", "")
+                    .foundBy("WRITES_KEPT"),
+            Bug.of("handover", "a voter that leaves does not wait")
+                    .at(
+                            "autopilot.Departure",
+                            "return step.deed() != Deed.ALONE && isOver(nowNanos) ? STOP : step;",
+                            "return step.deed() != Deed.ALONE ? STOP : step;")
+                    .foundBy("HANDED_OVER"),
+            Bug.of("handover", "a voter overlooks a learner of which gossip has not told it")
+                    .at("autopilot.Departure", "STRANGER_NANOS = 3_000_000_000L;", "STRANGER_NANOS = 0;")
+                    .foundBy("HANDED_OVER"),
+            Bug.of("handover", "the only voter forgets in a crash that the other one was removed")
+                    .at("group.GroupReplica", "boolean hadOthers = !votesAlone;", "boolean hadOthers = false;")
+                    .foundBy("PROGRESS"),
+            Bug.of("handover", "a dead voter is removed without an heir")
+                    .at(
+                            "autopilot.Autopilot",
+                            "notes.add(since + \", and no learner can take its place yet\");",
+                            "return because(leave(0, voter), since);")
+                    .foundBy("VOTERS_KEPT"));
+
+    private DeploymentBugs() {}
+}
