@@ -84,6 +84,16 @@ final class HostedReplica {
                 && 2 * there > configuration.voters().size();
     }
 
+    /** Notes whether the replica takes part, and hears from its group. */
+    void take(GroupEvent event) {
+        active |= event instanceof GroupEvent.Active;
+        if (event instanceof GroupEvent.QuorumLost) {
+            admission.unheard();
+        } else if (event instanceof GroupEvent.QuorumRegained) {
+            admission.heard();
+        }
+    }
+
     boolean isOnlyVoter() {
         return !configuration.isJoint() && configuration.voters().size() == 1 && configuration.isVoter(replica);
     }

@@ -480,7 +480,7 @@ final class ReplicaHost {
         }
         GroupEvent event = published.event();
         boolean isStore = published.group().equals(Coordination.STORE);
-        each.active |= event instanceof GroupEvent.Active;
+        each.take(event);
         if (event instanceof GroupEvent.Outdated outdated) {
             each.outdated = outdated.why();
             if (!isStore) {
@@ -509,10 +509,6 @@ final class ReplicaHost {
             each.out = isStore;
         } else if (event instanceof GroupEvent.DecommissionRequested request) {
             decommissionRequests.take(each.name, request);
-        } else if (event instanceof GroupEvent.QuorumLost) {
-            each.admission.unheard();
-        } else if (event instanceof GroupEvent.QuorumRegained) {
-            each.admission.heard();
         } else if (event instanceof GroupEvent.StatesDiffer differ) {
             LOG.error("replica states differ: group={} index={} reason={}", each.name, differ.index(), differ.what());
         }
