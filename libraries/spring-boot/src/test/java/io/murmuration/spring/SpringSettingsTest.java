@@ -138,7 +138,7 @@ class SpringSettingsTest {
                         Path.of(System.getProperty("murmuration.root", "../..")).resolve("docs/spring-boot.md")));
         List<String> files = blocks.results().map(block -> block.group(1)).toList();
         String application = files.get(0);
-        String test = files.get(2);
+        String test = files.get(3);
         assertThat(application).contains("name: ${NODE}");
 
         Config read = ConfigFactory.load(
