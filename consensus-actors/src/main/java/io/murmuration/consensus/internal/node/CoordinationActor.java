@@ -896,12 +896,13 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onListen(Listen listen) {
         listeners.add(listen.listener());
-        if (!waitingFor.isEmpty()) {
-            listen.listener().tell(new Waiting(waitingFor));
-        }
         Joined done = joined;
         if (done != null) {
             listen.listener().tell(done);
+        }
+        // After Joined, which ends an earlier wait.
+        if (!waitingFor.isEmpty()) {
+            listen.listener().tell(new Waiting(waitingFor));
         }
         ReplicaHost hosts = replicaHost;
         if (hosts != null) {

@@ -2,6 +2,7 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.membership.member.Address;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -345,6 +347,22 @@ class TransientTest {
 
             platform.pass(Duration.ofSeconds(45));
             assertThat(platform.await(client.coordination.kv().get("key"))).isPresent();
+        }
+    }
+
+    @Test
+    void aLateListenerLearnsThatAnInstanceWhichHasJoinedStillWaits() {
+        try (Platform platform = new Platform("transient = on")) {
+            platform.crash(platform.start(3).subList(0, 2));
+            Instance next = platform.launch(1, "").get(0);
+            platform.await(next.joined);
+
+            List<CoordinationEvent> events = new CopyOnWriteArrayList<>();
+            next.coordination.listen(events::add, Runnable::run);
+            platform.pass(Duration.ZERO);
+
+            assertThat(events)
+                    .hasExactlyElementsOfTypes(CoordinationEvent.Joined.class, CoordinationEvent.Waiting.class);
         }
     }
 
