@@ -168,6 +168,9 @@ public final class Departure {
                 default -> new Step(Deed.WAIT, 0);
             };
         }
+        if (!heirs.isEmpty() && !heirs.get(0).caughtUp()) {
+            return waitFor(heirs.get(0).name() + " catches up, to take the place of this node");
+        }
         return waitFor(
                 heirs.isEmpty() && group.coming() > 0
                         ? "another instance gets a replica, to take the place of this one"

@@ -29,8 +29,12 @@ public final class GoneVoters {
 
     private static final String LEFT = "left";
     private static final String DIED = "died";
+    private static final String ENDED = "does not run";
     private static final String EMPTIED = "runs again without its data";
     private static final String SILENT = "does not answer";
+
+    /** A voter that runs may only be busy, so it is gone when it has missed this many surveys. */
+    private static final int SURVEYS_MISSED = 5;
 
     private final Map<Long, String> fates = new TreeMap<>();
     /** Where live members publish the voters, by replica id. */
@@ -38,6 +42,11 @@ public final class GoneVoters {
 
     /** Voters whose ports have refused: a single survivor cannot declare a member dead. */
     private final Set<Long> refusing = new TreeSet<>();
+
+    /** Voters that were seen as live members, so that their goodbye would have been heard. */
+    private final Set<Long> met = new TreeSet<>();
+
+    private final Map<Long, Integer> missed = new TreeMap<>();
 
     private final long cluster;
     private List<ReplicaAddress> voters = List.of();
@@ -89,12 +98,17 @@ public final class GoneVoters {
         if (!member.isLive()) {
             ended(voter, member.state() == MemberState.LEFT);
         } else if (publishes(member, voter)) {
-            fates.remove(voter.replica());
+            lives(voter);
             published.put(voter.replica(), node.orElseThrow().endpoint());
         } else if (node.filter(other -> other.clusterId() != cluster || other.replicaId() != 0)
                 .isPresent()) {
             fates.put(voter.replica(), EMPTIED);
         }
+    }
+
+    private void lives(ReplicaAddress voter) {
+        fates.remove(voter.replica());
+        met.add(voter.replica());
     }
 
     /** A dead member that an operator removes counts as left in membership, but not here. */
@@ -109,22 +123,32 @@ public final class GoneVoters {
      */
     public void surveyed(Collection<String> asked, Collection<String> refused, Survey survey) {
         survey.bestInformed().ifPresent(this::learn);
-        // Only somebody who would have heard a goodbye can tell that there was none.
-        boolean informed = view != null || !survey.answers().isEmpty();
+        if (view == null && survey.answers().isEmpty()) {
+            met.clear(); // nobody is left to tell a client of goodbyes
+        }
         for (ReplicaAddress voter : voters) {
             if (survey.hasAnswered(voter.replica()) || survey.hasLeader()) {
                 refusing.remove(voter.replica());
-            } else if (informed && refused.contains(endpointOf(voter))) {
+                missed.remove(voter.replica());
+            } else if (refused.contains(endpointOf(voter))) {
                 refusing.add(voter.replica());
+            } else if (asked.contains(endpointOf(voter))) {
+                missed.merge(voter.replica(), 1, (before, one) -> Math.min(SURVEYS_MISSED, before + one));
             }
         }
         List<ReplicaAddress> missing = voters.stream()
                 .filter(voter -> !survey.hasAnswered(voter.replica()))
-                .filter(voter -> asked.contains(endpointOf(voter)) || fates.containsKey(voter.replica()))
+                .filter(voter ->
+                        !fateOf(voter).equals(SILENT) || missed.getOrDefault(voter.replica(), 0) == SURVEYS_MISSED)
                 .sorted(Comparator.comparing(ReplicaAddress::node))
                 .toList();
         boolean lost = !survey.hasLeader() && voters.size() - missing.size() <= voters.size() / 2;
         gone = lost ? missing : List.of();
+    }
+
+    private String fateOf(ReplicaAddress voter) {
+        String ended = met.contains(voter.replica()) ? DIED : ENDED;
+        return fates.getOrDefault(voter.replica(), refusing.contains(voter.replica()) ? ended : SILENT);
     }
 
     /** Notes the voters that a replica names, unless newer ones are known. */
@@ -135,6 +159,8 @@ public final class GoneVoters {
             List<Long> ids = voters.stream().map(ReplicaAddress::replica).toList();
             fates.keySet().retainAll(ids);
             refusing.retainAll(ids);
+            met.retainAll(ids);
+            missed.keySet().retainAll(ids);
         }
         MembershipView own = view;
         if (own != null) {
@@ -153,7 +179,7 @@ public final class GoneVoters {
             switch (member.state()) {
                 case "left" -> ended(voter, true);
                 case "dead" -> ended(voter, false);
-                default -> fates.remove(voter.replica());
+                default -> lives(voter);
             }
         }
     }
@@ -166,8 +192,7 @@ public final class GoneVoters {
         List<String> each = new ArrayList<>();
         for (ReplicaAddress voter : gone) {
             String name = voter.node().isEmpty() ? "replica " + Long.toHexString(voter.replica()) : voter.node();
-            each.add(name + " "
-                    + fates.getOrDefault(voter.replica(), refusing.contains(voter.replica()) ? DIED : SILENT));
+            each.add(name + " " + fateOf(voter));
         }
         String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
         String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";

@@ -73,6 +73,29 @@ class RecoveryRulesTest {
     }
 
     @Test
+    void votersThatAreOnlySilentAreGoneAfterFiveSurveys() {
+        GoneVoters voters = new GoneVoters(FIRST);
+        List<String> asked = List.of("h:1", "h:2", "h:3");
+        for (int i = 0; i < 4; i++) {
+            voters.surveyed(asked, List.of(), survey(answer(1, 2, 5, true)));
+            assertThat(voters.text()).isEmpty();
+        }
+
+        voters.surveyed(asked, List.of(), survey(answer(1, 2, 5, true)));
+
+        assertThat(voters.text()).contains("(n2 does not answer, n3 does not answer)");
+    }
+
+    @Test
+    void aNodeThatHasNeverSeenAVoterDoesNotSayThatItDied() {
+        GoneVoters voters = new GoneVoters(FIRST);
+
+        voters.surveyed(List.of("h:1", "h:2", "h:3"), List.of("h:2", "h:3"), survey(answer(1, 2, 5, true)));
+
+        assertThat(voters.text()).contains("(n2 does not run, n3 does not run)");
+    }
+
+    @Test
     void theHighestTermWinsThenTheLongestLogThenAVoter() {
         Answer newer = answer(4, 3, 6, true);
         Answer longer = answer(5, 2, 90, true);

@@ -94,10 +94,14 @@ class LostMajorityTest {
 
     private static void scrape(SecuredNodes nodes, String token) throws IOException {
         long begun = System.nanoTime();
-        int status = nodes.http("alpha")
-                .ask("GET", "/metrics", Map.of("Authorization", "Bearer " + token))
-                .status();
-        assertThat(status).isEqualTo(200);
+        var answer = nodes.http("alpha").ask("GET", "/metrics", Map.of("Authorization", "Bearer " + token));
+        assertThat(answer.status()).isEqualTo(200);
+        assertThat(answer.body())
+                .as("the metrics that only a node with keys has")
+                .contains(
+                        "murmuration_certificates_refused_total counter",
+                        "murmuration_certificate_end_timestamp_seconds gauge",
+                        "murmuration_keys_unusable_total counter");
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(SCRAPE);
     }
 }

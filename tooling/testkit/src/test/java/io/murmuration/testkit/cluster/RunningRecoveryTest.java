@@ -287,7 +287,7 @@ class RunningRecoveryTest {
     void aMajorityBehindAPartitionGivesUpNothing() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             cluster.faults().isolate(cluster.node(3));
-            cluster.time().advance(Duration.ofSeconds(5));
+            cluster.time().advance(Duration.ofSeconds(15));
             assertThat(lostMajority(cluster, 3)).contains("(node-1 does not answer, node-2 does not answer)");
             put(cluster, 1, "behind");
             recover(cluster, 3);

@@ -168,6 +168,19 @@ class TransientTest {
     }
 
     @Test
+    void seedsThatListNobodyFoundNothing() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            Instance alone = platform.launch(1, "").get(0);
+            platform.listed.clear();
+            platform.pass(A_WHILE);
+            assertThat(alone.joined).isNotDone();
+
+            platform.listed.add(Links.address(1));
+            platform.await(alone.joined);
+        }
+    }
+
+    @Test
     void clientsThatHaveKnownAClusterFoundNoOther() {
         try (Platform platform = new Platform("transient = on")) {
             platform.start(8);

@@ -6,7 +6,6 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
@@ -195,9 +194,12 @@ public final class RecordFolder {
                     }
                     Path file = folderOf(core).resolve(name(core, part.number));
                     if (Files.notExists(file) && Files.notExists(kept(file))) {
-                        throw new NoSuchFileException(file.toString());
+                        // It was moved or deleted, as by a recovery. The next part makes a new file.
+                        failed.add(core);
+                        dropped.incrementAndGet();
+                    } else {
+                        block(part.out, block);
                     }
-                    block(part.out, block);
                 });
     }
 
