@@ -92,9 +92,9 @@ spec:
             # Empty before Kubernetes 1.35
             - name: ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            # Memory, and how many of the nodes vote
+            # How many of the nodes vote
             - name: MURMURATION_JAVA_OPTS
-              value: -Xmx256m -Dmurmuration.consensus.autopilot.voters=3
+              value: -Dmurmuration.consensus.autopilot.voters=3
           ports:
             - {name: gossip, containerPort: 7100, protocol: UDP}
             - {name: agreement, containerPort: 7300}
@@ -114,6 +114,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           resources:
+            # The node sizes its heap by the limit. This one holds a store of about 75 MB.
             requests: {cpu: 250m, memory: 512Mi}
             limits: {memory: 512Mi}
           securityContext:

@@ -21,9 +21,6 @@ spec:
     - name: murmuration
       image: registry.example.com/murmuration:0.1.0
       command: [tini, "--", sleep, infinity]
-      env:
-        - name: MURMURATION_JAVA_OPTS
-          value: -Xmx256m
       resources:
         requests: {cpu: 250m, memory: 512Mi}
         limits: {memory: 512Mi}

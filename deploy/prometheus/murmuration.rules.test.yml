@@ -221,6 +221,23 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'murmuration_log_disk_free_bytes{job="bad",instance="a"}', values: '1073741824x20'}
+      - {series: 'murmuration_log_disk_used_bytes{job="bad",instance="a"}', values: '2000000000x20'}
+      - {series: 'murmuration_log_next_snapshot_bytes{job="bad",instance="a"}', values: '900000000x20'}
+      - {series: 'murmuration_log_disk_free_bytes{job="good",instance="a"}', values: '1073741824x20'}
+      - {series: 'murmuration_log_disk_used_bytes{job="good",instance="a"}', values: '3000000000x20'}
+      - {series: 'murmuration_log_next_snapshot_bytes{job="good",instance="a"}', values: '900000000x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: MurmurationDiskFills
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The disk of a has only 1GiB free
+              description: A replica needs three times the size of its state. With less, the store takes no more keys.
+
+  - interval: 1m
+    input_series:
       - {series: 'murmuration_group_lag_entries{job="bad",instance="a",group="store"}', values: '20000x20'}
       - {series: 'murmuration_group_lag_entries{job="good",instance="a",group="store"}', values: '3x20'}
     alert_rule_test:

@@ -77,6 +77,16 @@ groups:
           summary: "Clocks of {{ $labels.job }} differ by {{ $value | humanizeDuration }}"
           description: "The logs of the nodes say which clock is off. Check the time service of its machine."
 
+      - alert: MurmurationDiskFills
+        expr: >-
+          murmuration_log_disk_free_bytes < 32 * 1024 * 1024
+          or murmuration_log_disk_free_bytes < 4 * murmuration_log_next_snapshot_bytes - murmuration_log_disk_used_bytes
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free"
+          description: "A replica needs three times the size of its state. With less, the store takes no more keys."
+
       - alert: MurmurationSlowDisk
         expr: |
           histogram_quantile(0.99,

@@ -77,6 +77,7 @@ public record CoordinationSettings(
             "raft.snapshot-entries",
             "raft.snapshot-size",
             "raft.kept-entries",
+            "heap",
             "store.quota",
             "store.history",
             "client.deadline",
@@ -178,14 +179,14 @@ public record CoordinationSettings(
         }
 
         @InternalApi
-        public RaftSettings core(long replica) {
+        public RaftSettings core(long replica, HeapShares heap) {
             long electionNanos = tick.toNanos() * electionTicks;
             RaftSettings.Elections elections = new RaftSettings.Elections(
                     electionTicks, heartbeatTicks, stallTicks, 1, RaftSettings.Elections.TOP_PRIORITY);
             RaftSettings.Reads reads =
                     new RaftSettings.Reads(leaseReads, electionNanos * 9 / 10, 0.05, 300_000_000, 1 << 16);
             // Requests in progress must fit into a small heap, beside the stored data.
-            HeapShares heap = HeapShares.ofThisProcess();
+
             RaftSettings.Flow flow = new RaftSettings.Flow(
                     256 << 10, 2 << 20, heap.part(32, 2, 16), heap.part(16, 4, 64), 256, heap.part(32, 2, 16));
             return RaftSettings.of(replica)
@@ -208,13 +209,6 @@ public record CoordinationSettings(
                     usual.maxTtlMillis(),
                     usual.sessionWindow());
         }
-
-        @InternalApi
-        public LogSettings log() {
-            return LogSettings.DEFAULT
-                    .withSegmentBytes((int) segmentBytes)
-                    .withCacheBytes(HeapShares.ofThisProcess().part(128, 1, 16));
-        }
     }
 
     /**
@@ -223,10 +217,17 @@ public record CoordinationSettings(
      * @param quotaBytes of keys and values; 0 for as much as the smallest heap among the voters
      *     holds
      * @param historyBytes of old revisions
+     * @param heapBytes that this node may take for all that it keeps; 0 for the default
      */
-    public record StoreLimits(long quotaBytes, long historyBytes) {
+    public record StoreLimits(long quotaBytes, long historyBytes, long heapBytes) {
+
+        /** Limits with the default heap. */
+        public StoreLimits(long quotaBytes, long historyBytes) {
+            this(quotaBytes, historyBytes, 0);
+        }
 
         public StoreLimits {
+            require(heapBytes == 0 || heapBytes >= 32 << 20, "heap must be 0 or at least 32 MiB, not " + heapBytes);
             require(
                     quotaBytes == 0 || quotaBytes >= 1 << 20,
                     "store.quota must be 0 or at least 1 MiB, not " + quotaBytes);
@@ -282,6 +283,17 @@ public record CoordinationSettings(
     /** Returns whether this node may hold a replica, and never comes back after it has stopped. */
     public boolean isTransient() {
         return role == Role.VOTER && storage.isTransient();
+    }
+
+    /** Returns how the node divides its heap. */
+    @InternalApi
+    public HeapShares heap() {
+        return HeapShares.of(store.heapBytes(), isTransient());
+    }
+
+    @InternalApi
+    public LogSettings log() {
+        return LogSettings.DEFAULT.withSegmentBytes((int) raft.segmentBytes()).withCacheBytes(heap().part(128, 1, 16));
     }
 
     /** Returns the goal of the autopilot. */
@@ -504,7 +516,7 @@ public record CoordinationSettings(
                 new Storage(memory(read), read.text("data-dir"), read.onOff("transient")),
                 network(read, secured),
                 raft(read),
-                new StoreLimits(read.bytes("store.quota"), read.bytes("store.history")),
+                new StoreLimits(read.bytes("store.quota"), read.bytes("store.history"), read.bytes("heap")),
                 client(read),
                 new Autopilot(read.wholeNumber("autopilot.voters"), read.duration("autopilot.absence")),
                 new LockHolding(read.duration("locks.session-ttl"), read.duration("locks.warn-held-longer-than")),

@@ -96,6 +96,11 @@ public final class Output {
         return this;
     }
 
+    public Output bytes(byte[] array, int from, int length) {
+        room(length).put(array, from, length);
+        return this;
+    }
+
     public Output key(Bytes key) {
         return u2(key.size()).bytes(key);
     }

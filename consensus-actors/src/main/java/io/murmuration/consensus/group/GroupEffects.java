@@ -35,6 +35,14 @@ public interface GroupEffects extends Responder {
     /** Opens a snapshot on disk. */
     Chunks openSnapshot(SnapshotMeta meta);
 
+    /** Returns the size of a snapshot on disk; 0 if it is unknown. */
+    default long snapshotBytes(SnapshotMeta meta) {
+        return 0;
+    }
+
+    /** Keeps the log from taking the disk space that a snapshot of this size needs. */
+    default void keepRoom(long snapshotBytes) {}
+
     /** Deletes the log entries up to this index, which a snapshot contains. */
     void compact(long upTo);
 

@@ -78,6 +78,20 @@ public sealed interface GroupEvent {
      */
     record DecommissionRequested(long origin, long id) implements GroupEvent {}
 
+    /** The log waits for space, and the replica refuses requests until {@link DiskFreed}. */
+    record DiskFull(String why) implements GroupEvent {}
+
+    /** The log is written again. */
+    record DiskFreed() implements GroupEvent {}
+
+    /**
+     * The heap does not hold the state, and the replica stops.
+     *
+     * @param stateBytes about what the state takes
+     * @param votes whether the replica is a voter, as far as it knows
+     */
+    record HeapTooSmall(long stateBytes, boolean votes) implements GroupEvent {}
+
     /** The log or the state machine has failed, and the replica stops. */
     record Failed(String what) implements GroupEvent {}
 }

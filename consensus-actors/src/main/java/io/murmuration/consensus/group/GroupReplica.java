@@ -8,6 +8,7 @@ import io.murmuration.consensus.exchange.WatchService;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.LogStore;
@@ -47,6 +48,9 @@ public final class GroupReplica {
      */
     public record Parts(StateMachine machine, SessionTable sessions, WatchService watches) {}
 
+    /** For how long after a snapshot the log may still be deleting what that has made needless. */
+    private static final int ROOM_TICKS = 10;
+
     private final GroupSettings settings;
     private final LogStore log;
     private final GroupEffects effects;
@@ -73,6 +77,11 @@ public final class GroupReplica {
     private boolean votesAlone;
     private @Nullable HardState lastHardState;
     private @Nullable StopReason failure;
+    private @Nullable HeapTooSmallException outgrown;
+    /** Why the log waits for space; empty if it does not. */
+    private String noSpace = "";
+
+    private boolean diskFull;
 
     /**
      * Creates a replica from its log and newest snapshot, with a state machine that does not use
@@ -122,12 +131,17 @@ public final class GroupReplica {
      *
      * @param seed different for each replica and each start
      * @throws IllegalArgumentException if the log or its snapshot are inconsistent, of a newer
-     *     release, or of a feature level that this replica does not support
+     *     release, of a feature level that this replica does not support, or too large for its heap
      */
     public void start(long seed, long nowNanos) {
         SnapshotMeta newest = log.snapshot();
         if (newest != null) {
-            state.restore(effects.openSnapshot(newest), newest.index(), newest.term());
+            try {
+                installer.load(newest);
+            } catch (HeapTooSmallException small) {
+                effects.publish(new GroupEvent.HeapTooSmall(small.stateBytes, small.votes));
+                throw small;
+            }
             snapshots.startsAt(newest);
         }
         tickedNanos = nowNanos - settings.tickNanos();
@@ -171,6 +185,7 @@ public final class GroupReplica {
                     noteSender(message.from());
                 } else if (message instanceof HeartbeatReply reply) {
                     requestDispatcher.quota.reported(reply.from(), reply.heldBytes());
+                    requestDispatcher.quota.disks.reported(reply.from(), reply.diskBytes());
                 }
             } catch (RuntimeException broken) {
                 failure = StopReason.ofCore(broken);
@@ -195,6 +210,39 @@ public final class GroupReplica {
     /** A write is durable. */
     public void stored(StorageAppend append, long nowNanos) {
         stored.add(append);
+        noSpace = "";
+        snapshots.setLogWaits(false);
+    }
+
+    /** The space on the disk was measured. */
+    public void diskHas(DiskSpace space) {
+        context.disk = space;
+    }
+
+    /** The log waits for space on the disk, until the next call of {@link #stored}. */
+    public void logWaits(String why) {
+        noSpace = why;
+        snapshots.setLogWaits(true);
+    }
+
+    /**
+     * The leader sends a snapshot of this size. Returns false if the heap does not hold it; the
+     * replica then stops in the next turn.
+     */
+    public boolean snapshotOffered(SnapshotMeta meta, long bytes) {
+        try {
+            installer.checkHeap(meta, bytes);
+            snapshots.receives(bytes);
+            return true;
+        } catch (HeapTooSmallException small) {
+            failure = failure == null ? outgrown(small) : failure;
+            return false;
+        }
+    }
+
+    private StopReason outgrown(HeapTooSmallException small) {
+        outgrown = small;
+        return new StopReason(String.valueOf(small.getMessage()), "");
     }
 
     /** The log can no longer be written. The replica stops in the next turn. */
@@ -267,6 +315,8 @@ public final class GroupReplica {
         if (failure == null) {
             try {
                 return work();
+            } catch (HeapTooSmallException small) {
+                failure = outgrown(small);
             } catch (RuntimeException broken) {
                 failure = StopReason.ofTurn(state.index() + 1, broken);
             }
@@ -295,7 +345,12 @@ public final class GroupReplica {
         raft().replacingState(isReplacingState() && !comparison.isOutvoted());
         requestDispatcher.proceed();
         checkLeadership();
-        requestDispatcher.dispatchArrived();
+        checkDisk();
+        if (diskFull) {
+            requestDispatcher.refuseArrived();
+        } else {
+            requestDispatcher.dispatchArrived();
+        }
         takeTicks();
         requestDispatcher.commands.propose();
         requestDispatcher.sessions.record(requestDispatcher.commands);
@@ -323,6 +378,36 @@ public final class GroupReplica {
         return applies || restores || canRebuild() || raft().hasReady() || requestDispatcher.hasMore();
     }
 
+    /** Sends clients away while the log waits for space that a snapshot does not bring. */
+    private void checkDisk() {
+        if (diskFull && noSpace.isEmpty()) {
+            diskFull = false;
+            effects.publish(new GroupEvent.DiskFreed());
+        } else if (!diskFull && !noSpace.isEmpty() && !snapshots.isMakingRoom() && !mayHaveMadeRoom()) {
+            diskFull = true;
+            String why = "its disk is full (" + noSpace + "): free space there, and it goes on by itself";
+            context.stop(why);
+            requestDispatcher.commands.stop();
+            watches.moveAway(why);
+            effects.publish(new GroupEvent.DiskFull(why));
+        }
+    }
+
+    private boolean mayHaveMadeRoom() {
+        return snapshots.ticksSinceWritten() < ROOM_TICKS;
+    }
+
+    /** The leader limits the state by the heaps of the voters that it hears, and no others. */
+    private void checkHeap() {
+        long taken = state.machine().footprint().heapBytes();
+        boolean learns = raft().configuration().isLearner(raft().id());
+        // An entry that is not applied yet may make it a voter.
+        boolean sure = learns && state.index() >= raft().commitIndex();
+        if (taken > (sure ? settings.heap().ofLearner() : settings.heap().mostBytes())) {
+            throw new HeapTooSmallException(taken, !learns);
+        }
+    }
+
     private boolean isReplacingState() {
         return installer.isUnderWay() || rebuild.isUnderWay();
     }
@@ -347,6 +432,7 @@ public final class GroupReplica {
         requestDispatcher.sessions.answerParked();
         requestDispatcher.leadershipTransfer.settle();
         if (appliedBytes > 0 || replaced) {
+            checkHeap();
             snapshots.applied(appliedBytes);
             requestDispatcher.localReads.applied();
             requestDispatcher.applied();
@@ -440,7 +526,8 @@ public final class GroupReplica {
             if (message instanceof InstallSnapshot install) {
                 snapshots.send(install);
             } else if (message instanceof HeartbeatReply reply) {
-                effects.send(reply.holding(settings.heap().stateBytes()));
+                long onDisk = context.diskHeldBytes();
+                effects.send(reply.holding(settings.heap().stateBytes(), onDisk == Long.MAX_VALUE ? 0 : onDisk));
             } else {
                 effects.send(message);
             }
@@ -491,6 +578,9 @@ public final class GroupReplica {
 
     private void stop(StopReason reason) {
         stopped = true;
+        if (outgrown != null) {
+            effects.publish(new GroupEvent.HeapTooSmall(outgrown.stateBytes, outgrown.votes));
+        }
         if (state.divergence() == null) {
             effects.publish(new GroupEvent.Failed(reason.why()));
         }
@@ -567,7 +657,9 @@ public final class GroupReplica {
                 state.sessions().size() - state.sessions().leases(),
                 state.sessions().leases(),
                 watches.behind(),
-                requestDispatcher.quota.takenBytes() + requestDispatcher.quota.keptBytes());
+                requestDispatcher.quota.takenBytes() + requestDispatcher.quota.keptBytes(),
+                context.disk,
+                snapshots.nextBytes());
     }
 
     /** Stores the latest report of the autopilot on this node. */

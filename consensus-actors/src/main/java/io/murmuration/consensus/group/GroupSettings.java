@@ -47,8 +47,10 @@ public record GroupSettings(
      * @param queuedBytes size of the commands that wait to be proposed
      * @param logBytes size of a log in memory after which a snapshot is taken. While that is being
      *     written, as much may be added; then no entries are applied until it is written
+     * @param mostBytes size of state and history beyond which the replica stops, before the heap is
+     *     exhausted
      */
-    public record Heap(long stateBytes, long frozenBytes, long queuedBytes, long logBytes) {
+    public record Heap(long stateBytes, long frozenBytes, long queuedBytes, long logBytes, long mostBytes) {
 
         public static final Heap UNLIMITED = new Heap(0, Long.MAX_VALUE, 64L << 20);
 
@@ -61,7 +63,7 @@ public record GroupSettings(
 
         /** The log is on disk. */
         public Heap(long stateBytes, long frozenBytes, long queuedBytes) {
-            this(stateBytes, frozenBytes, queuedBytes, Long.MAX_VALUE);
+            this(stateBytes, frozenBytes, queuedBytes, Long.MAX_VALUE, Long.MAX_VALUE);
         }
 
         /** Returns whether the log is in memory. */
@@ -79,7 +81,16 @@ public record GroupSettings(
 
         /** Returns these limits for a log in memory. */
         public Heap withLogBytes(long bytes) {
-            return new Heap(stateBytes, frozenBytes, queuedBytes, bytes);
+            return new Heap(stateBytes, frozenBytes, queuedBytes, bytes, mostBytes);
+        }
+
+        public Heap withMostBytes(long bytes) {
+            return new Heap(stateBytes, frozenBytes, queuedBytes, logBytes, bytes);
+        }
+
+        /** Returns {@link #mostBytes} of a learner, which need not exceed its share by much. */
+        long ofLearner() {
+            return stateBytes == 0 ? mostBytes : Math.min(mostBytes, stateBytes + stateBytes / 2);
         }
     }
 

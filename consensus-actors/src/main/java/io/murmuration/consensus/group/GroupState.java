@@ -145,6 +145,7 @@ final class GroupState {
     private void raise(int to) {
         checkUnderstood(to);
         level = Math.max(level, to);
+        machine.runsAt(level);
     }
 
     private void checkUnderstood(int wanted) {
@@ -489,6 +490,7 @@ final class GroupState {
         restored.machine().run();
         logNanos = header.logNanos();
         level = header.level();
+        machine.runsAt(level);
         hashes = header.hashes();
         addresses.clear();
         for (ReplicaAddress each : header.addresses()) {

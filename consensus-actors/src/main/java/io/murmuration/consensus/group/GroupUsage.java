@@ -1,5 +1,7 @@
 package io.murmuration.consensus.group;
 
+import io.murmuration.consensus.raft.DiskSpace;
+
 /**
  * How much a group holds.
  *
@@ -11,9 +13,22 @@ package io.murmuration.consensus.group;
  *     client
  * @param takenBytes of heap that the state and the sessions take, by which the leader refuses
  *     writes
+ * @param disk the space on the disk of the log
+ * @param snapshotBytes what the next snapshot takes of it at most
  */
 public record GroupUsage(
-        long storedBytes, long quotaBytes, int sessions, int leases, int watchesBehind, long takenBytes) {
+        long storedBytes,
+        long quotaBytes,
+        int sessions,
+        int leases,
+        int watchesBehind,
+        long takenBytes,
+        DiskSpace disk,
+        long snapshotBytes) {
+
+    public GroupUsage(long storedBytes, long quotaBytes, int sessions, int leases, int watchesBehind, long takenBytes) {
+        this(storedBytes, quotaBytes, sessions, leases, watchesBehind, takenBytes, DiskSpace.UNLIMITED, 0);
+    }
 
     public GroupUsage(long storedBytes, long quotaBytes, int sessions, int leases, int watchesBehind) {
         this(storedBytes, quotaBytes, sessions, leases, watchesBehind, storedBytes);

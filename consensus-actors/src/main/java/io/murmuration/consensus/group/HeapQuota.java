@@ -47,15 +47,19 @@ final class HeapQuota {
             "too many answers are kept for clients that have not acknowledged them: request no values, read them"
                     + " outside of a transaction, or retry later");
 
+    final DiskQuota disks;
+
     private final ReplicaContext context;
     private final TreeMap<Long, Long> reported = new TreeMap<>();
     private long heldBytes = Long.MAX_VALUE;
     private long smallest;
+    private boolean isOfDisk;
     private boolean isSure;
     private long fitIndex;
 
     HeapQuota(ReplicaContext context) {
         this.context = context;
+        disks = new DiskQuota(context);
     }
 
     /** A replica has reported how much state its heap holds; 0 = unknown. */
@@ -63,7 +67,7 @@ final class HeapQuota {
         reported.put(replica, bytes);
     }
 
-    /** Finds the smallest heap. */
+    /** Finds the smallest heap, or the disk that holds less than that. */
     private void look() {
         Configuration now = context.raft().configuration();
         heldBytes = Long.MAX_VALUE;
@@ -71,6 +75,12 @@ final class HeapQuota {
         reported.keySet().removeIf(replica -> !now.contains(replica));
         look(now.voters());
         look(now.outgoing());
+        DiskQuota.Held disk = disks.ofMajority();
+        isOfDisk = disk.bytes() < heldBytes && footprint() != HeapEstimate.UNWATCHED;
+        if (isOfDisk) {
+            heldBytes = disk.bytes();
+            smallest = disk.replica();
+        }
     }
 
     private void look(ReplicaSet voters) {
@@ -163,8 +173,9 @@ final class HeapQuota {
             return state + keptBytes() <= heldBytes
                     || footprint().lockBytes() + sessionBytes + growth <= heldBytes / LOCK_PART;
         }
+        long stored = Math.max(state, context.state.machine().storedBytes() + pending + growth);
         return state + keptBytes() <= withoutMargin(heldBytes)
-                && state <= withoutMargin(footprint().quotaBytes(heldBytes));
+                && stored <= withoutMargin(footprint().quotaBytes(heldBytes));
     }
 
     private static long withoutMargin(long bytes) {
@@ -181,7 +192,7 @@ final class HeapQuota {
     }
 
     private Refusal full() {
-        long taken = footprint().takenBytes();
+        long taken = takenBytes();
         long quota = footprint().quotaBytes(heldBytes);
         if (quota < heldBytes) {
             return Refusal.notDone(
@@ -192,6 +203,14 @@ final class HeapQuota {
         }
         ReplicaAddress address = context.state.address(smallest);
         String node = address == null ? "a voter" : "node " + address.node();
+        if (isOfDisk) {
+            return Refusal.notDone(
+                    Reason.QUOTA,
+                    "the store is full: it uses " + taken + " of the " + quota + " bytes that fit the disk of " + node
+                            + ", which needs three times the store: "
+                            + footprint().remedy()
+                            + ", or free space on the disks of the voters");
+        }
         return Refusal.notDone(
                 Reason.QUOTA,
                 "the store is full: it uses " + taken + " of the " + quota
@@ -201,15 +220,16 @@ final class HeapQuota {
                         + ", or start that node with a larger heap (-Xmx)");
     }
 
-    /** Returns the size of the state. */
+    /** Returns the size of the state: in the heap or as its quota counts, whichever is more. */
     long takenBytes() {
-        return footprint().takenBytes();
+        return Math.max(footprint().takenBytes(), context.state.machine().storedBytes());
     }
 
     /** This replica is no longer the leader. */
     void lostLeadership() {
         fitIndex = 0;
         reported.clear();
+        disks.forget();
     }
 
     private HeapEstimate footprint() {

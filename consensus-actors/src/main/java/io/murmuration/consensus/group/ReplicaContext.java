@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.machine.Audit;
+import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.raft.Role;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class ReplicaContext {
     final GroupSettings settings;
     final GroupState state;
     final GroupEffects effects;
+
+    /** As it was measured last. */
+    DiskSpace disk = DiskSpace.UNLIMITED;
 
     private @Nullable Raft raft;
     private long nowNanos;
@@ -57,6 +61,11 @@ final class ReplicaContext {
             throw new IllegalStateException("start() must be called first");
         }
         return core;
+    }
+
+    /** Returns how much state the own disk holds. */
+    long diskHeldBytes() {
+        return disk.equals(DiskSpace.UNLIMITED) ? Long.MAX_VALUE : disk.heldBytes();
     }
 
     boolean hasBegun() {

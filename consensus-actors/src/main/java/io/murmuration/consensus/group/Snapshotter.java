@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes snapshots and sends them to replicas that lag or have a wrong state. One is taken after a
  * number of entries or bytes of log, and when the newest one does not suit a receiver: its
- * configuration does not contain it, or it is too old. One at a time. The log keeps some entries
- * before the snapshot for replicas that lag.
+ * configuration does not contain it, or it is too old. One at a time. A disk that is short of space
+ * gets one sooner, so that {@link Compaction} can cut the log.
  */
 final class Snapshotter {
 
+    /** A state of up to this size costs so little that only the settings space its snapshots. */
+    private static final long SMALL_BYTES = 1 << 20;
+
     private final ReplicaContext context;
+    private final Compaction compaction;
     private final List<Long> refused = new ArrayList<>();
     /** Replicas with a wrong state, each with the lowest index that its new snapshot may have. */
     private final TreeMap<Long, Long> wrong = new TreeMap<>();
@@ -26,8 +30,16 @@ final class Snapshotter {
     private final TreeSet<Long> sending = new TreeSet<>();
     private @Nullable SnapshotMeta newest;
     private long lastIndex;
-    private long bytesSince;
-    private long entriesBefore;
+    /** What {@link Compaction#appliedBytes} was when the last snapshot was taken. */
+    private long takenAtBytes;
+    /** The size of the state then. */
+    private long lastSizeBytes;
+    /** The size of the leader's snapshot that is being received; 0 = none. */
+    private long incomingBytes;
+
+    private long roomBytes;
+    private boolean logWaits;
+    private long ticksSinceWritten = Integer.MAX_VALUE;
     private boolean underWay;
     private boolean requested;
     private int failures;
@@ -35,6 +47,7 @@ final class Snapshotter {
 
     Snapshotter(ReplicaContext context) {
         this.context = context;
+        compaction = new Compaction(context);
     }
 
     /**
@@ -45,7 +58,7 @@ final class Snapshotter {
     boolean holdsTooMuch() {
         GroupSettings.Heap heap = context.settings.heap();
         return underWay
-                && (bytesSince > heap.logBytes()
+                && (compaction.appliedBytes() - takenAtBytes > heap.logBytes()
                         || context.state.machine().footprint().frozenBytes() > heap.frozenBytes());
     }
 
@@ -53,7 +66,33 @@ final class Snapshotter {
     void startsAt(SnapshotMeta meta) {
         newest = meta;
         lastIndex = meta.index();
-        bytesSince = 0;
+        lastSizeBytes = context.state.machine().sizeBytes();
+        incomingBytes = 0;
+        compaction.startsAt(meta.index());
+    }
+
+    /** The leader sends a snapshot of this size. */
+    void receives(long bytes) {
+        incomingBytes = bytes;
+    }
+
+    /** Sets whether the log waits for space on the disk. */
+    void setLogWaits(boolean waits) {
+        logWaits = waits;
+    }
+
+    /** Returns whether a snapshot that may free space is being written, or about to be. */
+    boolean isMakingRoom() {
+        return failures == 0 && (underWay || context.state.index() > lastIndex);
+    }
+
+    /** Returns the disk space that the next snapshot takes at most. */
+    long nextBytes() {
+        return Math.max(incomingBytes, context.state.machine().sizeBytes());
+    }
+
+    private boolean isShort() {
+        return logWaits || context.disk.isShort(nextBytes());
     }
 
     /** Returns the newest snapshot; null if there is none. */
@@ -64,7 +103,7 @@ final class Snapshotter {
 
     /** Counts the bytes of log entries that were applied. */
     void applied(long bytes) {
-        bytesSince += bytes;
+        compaction.applied(bytes);
     }
 
     /** Sends a snapshot, or takes a new one if the receiver is not in its configuration. */
@@ -117,37 +156,64 @@ final class Snapshotter {
         return underWay;
     }
 
+    long ticksSinceWritten() {
+        return ticksSinceWritten;
+    }
+
     void tick() {
+        ticksSinceWritten++;
         if (ticksToRetry > 0) {
             ticksToRetry--;
+        }
+        compaction.cut(isShort());
+        // Without new entries another snapshot frees nothing, so the log may take its space.
+        long room = underWay || context.state.index() > lastIndex ? nextBytes() : incomingBytes;
+        if (room != roomBytes) {
+            roomBytes = room;
+            context.effects.keepRoom(room);
         }
     }
 
     /** Takes a snapshot if one is due. */
     void takeIfDue() {
-        GroupSettings.Limits limits = context.settings.limits();
         long index = context.state.index();
         if (requested && !underWay && index <= lastIndex) {
             ended();
             return;
         }
-        // The cost of a snapshot depends on the size of the state, its benefit on the size of the
-        // log.
-        long worth = Math.min(
-                context.settings.heap().logBytes(),
-                Math.max(limits.snapshotBytes(), context.state.machine().sizeBytes() / 2));
-        boolean due =
-                requested || index - lastIndex >= limits.snapshotEntries() || bytesSince >= worth || isDeferredTooBig();
+        boolean due = requested || isLogLong() || needsRoom() || isDeferredTooBig();
         if (!due || underWay || ticksToRetry > 0 || index <= lastIndex) {
             return;
         }
         underWay = true;
         SnapshotMeta meta =
                 new SnapshotMeta(index, context.state.term(), context.raft().configuration());
-        entriesBefore = index - lastIndex;
         lastIndex = index;
-        bytesSince = 0;
+        takenAtBytes = compaction.appliedBytes();
+        lastSizeBytes = context.state.machine().sizeBytes();
         context.effects.writeSnapshot(meta, context.state.freeze());
+    }
+
+    /**
+     * A snapshot costs as much as the state is large, so a large state waits until its log has
+     * that size, too. The snapshots then write no more than the log does.
+     */
+    private boolean isLogLong() {
+        GroupSettings.Limits limits = context.settings.limits();
+        long bytes = compaction.uncoveredBytes();
+        boolean isSet =
+                context.state.index() - lastIndex >= limits.snapshotEntries() || bytes >= limits.snapshotBytes();
+        return bytes >= context.settings.heap().logBytes()
+                || (isSet
+                        && bytes
+                                >= Math.min(
+                                                lastSizeBytes,
+                                                context.state.machine().sizeBytes())
+                                        - SMALL_BYTES);
+    }
+
+    private boolean needsRoom() {
+        return logWaits || (compaction.uncoveredBytes() >= context.disk.segmentBytes() && isShort());
     }
 
     /** Returns whether the last snapshot keeps too much former state in memory. */
@@ -162,25 +228,15 @@ final class Snapshotter {
         if (success) {
             newest = meta;
             failures = 0;
-            long upTo = meta.index() - keptEntries();
-            if (upTo >= context.raft().firstIndex()) {
-                context.effects.compact(upTo);
-            }
+            ticksSinceWritten = 0;
+            compaction.covered(meta.index(), takenAtBytes);
+            compaction.cut(isShort());
         } else {
-            lastIndex = Math.max(0, context.raft().firstIndex() - 1);
+            lastIndex = newest == null ? 0 : newest.index();
             failures++;
             ticksToRetry = 20 * Math.min(failures, 30);
         }
         ended();
-    }
-
-    /**
-     * Returns how many entries before the snapshot are kept. Of a log in memory these are few: at
-     * most the last quarter of what came since the former snapshot.
-     */
-    private long keptEntries() {
-        long kept = context.settings.limits().keptEntries();
-        return context.settings.heap().hasLog() ? Math.min(kept, entriesBefore / 4) : kept;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.log;
 
+import io.murmuration.consensus.raft.DiskSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -59,6 +60,28 @@ public interface Disk extends AutoCloseable {
     /** Returns the free disk space in bytes. */
     long freeBytes() throws IOException;
 
+    /** Returns the free space, and the size of the directory's files. */
+    default DiskSpace space() throws IOException {
+        long free = freeBytes();
+        if (free == Long.MAX_VALUE) {
+            return DiskSpace.UNLIMITED;
+        }
+        long taken = 0;
+        for (String name : list()) {
+            // Closing the lock file would release the lock.
+            taken += name.equals(FileNames.LOCK) ? 0 : sizeOf(name);
+        }
+        return new DiskSpace(free, taken);
+    }
+
+    private long sizeOf(String name) {
+        try (File file = open(name, false)) {
+            return file.sizeBytes();
+        } catch (IOException renamedOrDeleted) {
+            return 0;
+        }
+    }
+
     /** Returns whether files in the directory can be created and changed. */
     boolean isWritable();
 
@@ -96,6 +119,9 @@ public interface Disk extends AutoCloseable {
          * on a thread that is never interrupted.
          */
         void writeDurably(long position, ByteBuffer bytes) throws IOException;
+
+        /** Removes all bytes from this position on; that is durable after {@link #force}. */
+        void truncate(long sizeBytes) throws IOException;
 
         /** Returns when everything written is durable. */
         void force() throws IOException;

@@ -11,7 +11,27 @@ import java.nio.file.NoSuchFileException;
  */
 public final class FileErrors {
 
+    /** What Linux and macOS say of a full disk. */
+    static final String NO_SPACE = "No space left on device";
+
+    private static final long NEARLY_NOTHING_BYTES = 4 << 10;
+
     private FileErrors() {}
+
+    /**
+     * Returns whether a write has failed for lack of space. The JDK gives only the system's
+     * message, which may be in another language.
+     */
+    static boolean isFull(IOException error, Disk disk) {
+        String message = String.valueOf(error.getMessage());
+        try {
+            return message.contains(NO_SPACE)
+                    || message.contains("quota exceeded")
+                    || disk.freeBytes() < NEARLY_NOTHING_BYTES;
+        } catch (IOException broken) {
+            return false;
+        }
+    }
 
     /** Returns the file, if it is known, and the reason. */
     public static String text(IOException error) {

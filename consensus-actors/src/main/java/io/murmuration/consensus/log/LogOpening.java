@@ -133,19 +133,6 @@ final class LogOpening {
     }
 
     private void takeOver() throws IOException {
-        boolean nextIsThere = recovery.segments().indexOf(recovery.active())
-                < recovery.segments().size() - 1;
-        if (!nextIsThere) {
-            long neededBytes = settings.segmentBytes();
-            for (String name : recovery.unneeded()) { // such as the segment that has filled the disk
-                try (Disk.File file = disk.open(name, false)) {
-                    neededBytes -= file.sizeBytes();
-                }
-            }
-            if (disk.freeBytes() < neededBytes) {
-                throw noSpace(disk, neededBytes);
-            }
-        }
         for (String name : recovery.unneeded()) {
             disk.delete(name);
             removed.add(name);

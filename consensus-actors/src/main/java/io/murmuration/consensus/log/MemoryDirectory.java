@@ -66,7 +66,12 @@ public final class MemoryDirectory {
 
     /** Makes every write fail from now on, as on a full disk. */
     public void fill() {
-        place.fill();
+        place.setFull(true);
+    }
+
+    /** Ends what {@link #fill} has begun. */
+    public void free() {
+        place.setFull(false);
     }
 
     /**

@@ -69,6 +69,14 @@ public final class MemoryDisk implements Disk {
             return block;
         }
 
+        synchronized void truncate(int to) {
+            if (to < size) {
+                write(to, ByteBuffer.allocate(Math.min(size - to, BLOCK_BYTES - to % BLOCK_BYTES)));
+                blocks = Arrays.copyOf(blocks, to / BLOCK_BYTES + 1);
+                size = to;
+            }
+        }
+
         synchronized int size() {
             return size;
         }
@@ -106,9 +114,9 @@ public final class MemoryDisk implements Disk {
         this.isInHeap = isInHeap;
     }
 
-    /** Makes every write fail from now on. */
-    void fill() {
-        full = true;
+    /** Sets whether every write fails. */
+    void setFull(boolean fromNowOn) {
+        full = fromNowOn;
     }
 
     /** Flips a bit in the middle of the identity. */
@@ -240,6 +248,11 @@ public final class MemoryDisk implements Disk {
         @Override
         public void writeDurably(long position, ByteBuffer bytes) throws IOException {
             write(position, bytes);
+        }
+
+        @Override
+        public void truncate(long sizeBytes) {
+            body.truncate((int) sizeBytes);
         }
 
         @Override

@@ -112,11 +112,11 @@ interface NodeStorage {
             this.top = top;
         }
 
-        /** Makes every write fail from now on. */
-        synchronized void fill() {
-            full = true;
-            top.fill();
-            folders.values().forEach(MemoryDisk::fill);
+        /** Sets whether every write fails. */
+        synchronized void setFull(boolean fromNowOn) {
+            full = fromNowOn;
+            top.setFull(full);
+            folders.values().forEach(each -> each.setFull(fromNowOn));
         }
 
         /** Returns a copy of the files, not open, with free space. */
@@ -135,7 +135,7 @@ interface NodeStorage {
         public synchronized MemoryDisk folder(String folder) {
             MemoryDisk disk = folders.computeIfAbsent(folder, key -> new MemoryDisk(name + "/" + key, isInHeap));
             if (full) {
-                disk.fill();
+                disk.setFull(true);
             }
             return disk;
         }

@@ -100,7 +100,7 @@ public final class RealDisk implements Disk {
         try {
             byte[] zeros = new byte[(int) Math.min(sizeBytes, SYNC_BYTES)];
             for (long at = 0; at < sizeBytes; at += zeros.length) {
-                file.write(at, zeros, (int) Math.min(sizeBytes - at, zeros.length));
+                file.write(at, zeros, 0, (int) Math.min(sizeBytes - at, zeros.length));
             }
             return file;
         } catch (IOException e) {
@@ -181,7 +181,9 @@ public final class RealDisk implements Disk {
 
     @Override
     public long freeBytes() throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        // The second way reads the table of mounts, but tells an error from a full disk.
+        long free = directory.toFile().getUsableSpace();
+        return free > 0 ? free : Files.getFileStore(directory).getUsableSpace();
     }
 
     @Override
@@ -262,18 +264,24 @@ public final class RealDisk implements Disk {
 
         @Override
         public void write(long position, ByteBuffer bytes) throws IOException {
-            byte[] array = new byte[bytes.remaining()];
-            bytes.get(array);
-            write(position, array, array.length);
+            int length = bytes.remaining();
+            if (bytes.hasArray()) {
+                write(position, bytes.array(), bytes.arrayOffset() + bytes.position(), length);
+                bytes.position(bytes.limit());
+            } else {
+                byte[] array = new byte[length];
+                bytes.get(array);
+                write(position, array, 0, length);
+            }
         }
 
-        private void write(long position, byte[] array, int length) throws IOException {
+        private void write(long position, byte[] array, int offset, int length) throws IOException {
             if (unsyncedBytes >= SYNC_BYTES) {
                 force();
             }
             synchronized (file) {
                 file.seek(position);
-                file.write(array, 0, length);
+                file.write(array, offset, length);
             }
             unsyncedBytes += length;
         }
@@ -293,6 +301,13 @@ public final class RealDisk implements Disk {
             long at = position;
             while (bytes.hasRemaining()) {
                 at += channel.write(bytes, at);
+            }
+        }
+
+        @Override
+        public void truncate(long sizeBytes) throws IOException {
+            synchronized (file) {
+                file.setLength(sizeBytes);
             }
         }
 

@@ -34,6 +34,7 @@ final class Recovery implements LogVisitor, AutoCloseable {
     private String tornFile = "";
     private @Nullable SnapshotMeta snapshot;
     private boolean mustReset;
+    private boolean inspects;
 
     Recovery(Disk disk, List<String> names, ReplicaIdentity identity, LogIndex index, SnapshotFiles snapshots) {
         this.disk = disk;
@@ -43,9 +44,10 @@ final class Recovery implements LogVisitor, AutoCloseable {
         this.snapshots = snapshots;
     }
 
-    /** Adds a visitor. */
+    /** Adds a visitor, for whom also the files are verified that the log can do without. */
     void addVisitor(LogVisitor visitor) {
         also = visitor;
+        inspects = true;
     }
 
     /**
@@ -211,7 +213,7 @@ final class Recovery implements LogVisitor, AutoCloseable {
     /** Chooses the newest snapshot that the log continues, or that it can be reset to. */
     private void chooseSnapshot() throws IOException {
         long base = index.baseIndex();
-        for (SnapshotMeta found : snapshots.scan(names, damagedSnapshots)) {
+        for (SnapshotMeta found : snapshots.scan(names, inspects, damagedSnapshots)) {
             if (found.index() >= base) {
                 snapshot = found;
                 break;

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.log;
 
+import io.murmuration.consensus.raft.DiskSpace;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,6 +17,9 @@ final class SegmentPool {
 
     private static final long FIRST_BYTES = 2 << 20;
     private static final int DOUBLINGS = 10;
+
+    /** A small disk makes segments smaller, down to this size. */
+    private static final long LEAST_BYTES = 64 << 10;
 
     private final Disk disk;
     private final ReplicaIdentity identity;
@@ -64,26 +68,62 @@ final class SegmentPool {
         return next != null;
     }
 
-    /** Returns the next segment, which becomes the active one. */
-    synchronized Segment roll() throws IOException {
-        Segment ready = next == null ? prepare(inUse.getLast().number() + 1) : next;
+    /**
+     * Returns the next segment, which becomes the active one.
+     *
+     * @param reservedBytes of free space that a new file must leave, if there is that much
+     */
+    synchronized Segment roll(long reservedBytes) throws IOException {
+        Segment ready = next == null ? prepare(inUse.getLast().number() + 1, reservedBytes) : next;
         next = null;
         inUse.add(ready);
         return ready;
     }
 
-    /** Frees the segments without entries after {@code baseIndex}, and prepares the next one. */
-    synchronized void tidy(long baseIndex) throws IOException {
-        while (inUse.size() > 1 && isDone(baseIndex)) {
-            spares.add(inUse.removeFirst());
+    /** Frees the segments without entries after {@code baseIndex}, and keeps some for reuse. */
+    void free(long baseIndex) throws IOException {
+        synchronized (this) {
+            while (inUse.size() > 1 && isDone(baseIndex)) {
+                spares.add(inUse.removeFirst());
+            }
         }
+        deleteSpares(sparesKept + (next == null ? 1 : 0));
+    }
+
+    /** Deletes what the log can do without: spares, and a next segment that is too large. */
+    void shrink(DiskSpace space) throws IOException {
+        deleteSpares(0);
+        synchronized (this) {
+            Segment ready = next;
+            if (ready != null && ready.file().sizeBytes() > 2 * sizeBytes(ready.number(), space)) {
+                next = null;
+                delete(ready);
+                disk.syncDirectory();
+            }
+        }
+    }
+
+    /** Deletes one file at a time, oldest first, so that a write waits for no more than that. */
+    private void deleteSpares(int kept) throws IOException {
+        while (true) {
+            synchronized (this) {
+                if (spares.size() <= kept) {
+                    return;
+                }
+                delete(spares.removeFirst());
+            }
+        }
+    }
+
+    private void delete(Segment segment) throws IOException {
+        segment.file().close();
+        disk.delete(segment.file().name());
+    }
+
+    /** Prepares the next segment, as {@link #roll} would. */
+    synchronized void prepareNext(long reservedBytes) throws IOException {
         if (next == null) {
-            next = prepare(inUse.getLast().number() + 1);
-        }
-        while (spares.size() > sparesKept) {
-            Segment oldest = spares.removeFirst();
-            oldest.file().close();
-            disk.delete(oldest.file().name());
+            next = prepare(inUse.getLast().number() + 1, reservedBytes);
         }
     }
 
@@ -105,7 +145,7 @@ final class SegmentPool {
 
     /** Creates the first segment of a new log. */
     synchronized void makeFirst() throws IOException {
-        prepare(1).file().close();
+        prepare(1, 0).file().close();
     }
 
     /**
@@ -121,17 +161,18 @@ final class SegmentPool {
      * Returns the size of a new segment. The first one is small, so that a new node is ready soon
      * and takes little disk space. Each of the next is twice as large as the one before.
      */
-    private long sizeBytes(long number) {
-        return number > DOUBLINGS ? segmentBytes : Math.min(segmentBytes, FIRST_BYTES << (number - 1));
+    private long sizeBytes(long number, DiskSpace space) {
+        long usual = number > DOUBLINGS ? segmentBytes : Math.min(segmentBytes, FIRST_BYTES << (number - 1));
+        return Math.min(usual, Math.max(LEAST_BYTES, Long.highestOneBit(space.segmentBytes())));
     }
 
     /**
      * Creates an empty segment. It gets its final name once its header is durable: so a file with
      * that name always has the header of its present use.
      */
-    private Segment prepare(long number) throws IOException {
+    private Segment prepare(long number, long reservedBytes) throws IOException {
         String temporary = SegmentHeader.temporaryName(number);
-        long size = sizeBytes(number);
+        long size = sizeBytes(number, disk.space());
         int oldSalt = 0;
         Segment spare = spares.pollFirst();
         if (spare != null && spare.file().sizeBytes() == size) {
@@ -141,10 +182,9 @@ final class SegmentPool {
             disk.syncDirectory();
         } else {
             if (spare != null) {
-                spare.file().close();
-                disk.delete(spare.file().name());
+                delete(spare);
             }
-            disk.create(temporary, size).close();
+            create(temporary, size, reservedBytes);
         }
         int salt = salts.applyAsInt(oldSalt);
         try (Disk.File file = disk.open(temporary, true)) {
@@ -155,5 +195,23 @@ final class SegmentPool {
         disk.rename(temporary, name);
         disk.syncDirectory();
         return new Segment(number, salt, disk.open(name, true));
+    }
+
+    private void create(String name, long size, long reservedBytes) throws IOException {
+        long free = disk.freeBytes();
+        long needed = size + (free >= reservedBytes ? reservedBytes : 0);
+        if (free < needed) {
+            throw new IOException(
+                    FileErrors.NO_SPACE + ": the log needs " + needed + " bytes, and " + free + " are free");
+        }
+        try {
+            disk.create(name, size).close();
+        } catch (IOException e) {
+            IOException failure = FileErrors.isFull(e, disk) ? new IOException(FileErrors.NO_SPACE, e) : e;
+            if (disk.list().contains(name)) {
+                disk.delete(name);
+            }
+            throw failure;
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.log;
 
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.LogStore;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #append} accepts a write. {@link #sync} makes all accepted writes durable in one batch,
  * and visible to readers. After a crash, a batch is there completely or not at all, and only with
- * all batches before it. A failed write or sync is final: every later call throws the same {@link
- * LogFailedException}.
+ * all batches before it. After a {@link DiskFullException} the call may be repeated. Any other
+ * failed write or sync is final: every later call throws the same {@link LogFailedException}.
  *
  * <p>Has no thread and no clock. One owner writes; the reading methods of {@link LogStore} and
  * {@link #compact} may be called by one other thread, {@link #prepareNext} by a third.
@@ -47,6 +48,10 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
     private long position;
     private long sequence;
     private volatile @Nullable LogFailedException failure;
+    private volatile long snapshotBytes;
+
+    /** Whether the active segment may have a part of a batch after {@link #position}. */
+    private boolean torn;
 
     private SegmentedLog(LogOpening opening) throws IOException {
         disk = opening.disk;
@@ -225,6 +230,7 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
     /**
      * Makes everything that was appended durable, in one batch, and visible.
      *
+     * @throws DiskFullException if there is no space; the next call tries again
      * @throws LogFailedException if the disk failed; the log must not be used any more
      */
     public void sync() {
@@ -233,9 +239,10 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
             return;
         }
         try {
+            discardTorn();
             writeBatch();
         } catch (IOException e) {
-            throw fail("writing the batch after index " + index.lastIndex() + " failed", e);
+            throw failOrWait("writing the batch after index " + index.lastIndex() + " failed", e);
         }
         pending.clear();
         pendingBytes = 0;
@@ -262,15 +269,45 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
      * reuse it writes a whole segment of zeros, so it should run where nothing waits for it. If it
      * was not called in time, {@link #sync} does it.
      *
+     * <p>If space is short, it first deletes what the log can do without. If there is none for the
+     * next segment, the next call tries again.
+     *
+     * @return the space on the disk afterwards
      * @throws LogFailedException if the disk failed
      */
-    public void prepareNext() {
+    public DiskSpace prepareNext() {
         failIfFailed();
         try {
-            segmentPool.tidy(index.baseIndex());
+            segmentPool.free(index.baseIndex());
+            DiskSpace space = disk.space();
+            if (space.isShort(reservedBytes())) {
+                snapshots.dropPrevious();
+                segmentPool.shrink(space);
+            }
+            prepareIfThereIsSpace();
+            return disk.space();
         } catch (IOException e) {
             throw fail("preparing the next segment failed", e);
         }
+    }
+
+    private void prepareIfThereIsSpace() throws IOException {
+        try {
+            segmentPool.prepareNext(reservedBytes());
+        } catch (IOException e) {
+            if (!FileErrors.isFull(e, disk)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Keeps new segments from taking the space of the next snapshot. Thread-safe. */
+    public void keepRoom(long forSnapshotBytes) {
+        snapshotBytes = forSnapshotBytes;
+    }
+
+    private long reservedBytes() {
+        return Math.max(0, snapshotBytes - snapshots.unfinishedBytes());
     }
 
     /** Returns whether the next segment is not prepared yet. */
@@ -326,6 +363,8 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
             if (failure == null) {
                 sync();
             }
+        } catch (DiskFullException full) {
+            // Nobody was told that the waiting writes are durable.
         } finally {
             try {
                 segmentPool.close();
@@ -336,11 +375,21 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         }
     }
 
+    /** Cuts off what a failed write has left, so that its batch begins a new segment (L-10). */
+    private void discardTorn() throws IOException {
+        if (torn) {
+            active.file().truncate(position);
+            active.file().force();
+            activeBytes = position;
+            torn = false;
+        }
+    }
+
     private void writeBatch() throws IOException {
         boolean first = position == RecordFormat.PAGE_BYTES;
         long bytes = batchBytes(first);
         if (!first && position + bytes > activeBytes) {
-            active = segmentPool.roll();
+            active = segmentPool.roll(reservedBytes());
             activeBytes = active.file().sizeBytes();
             position = RecordFormat.PAGE_BYTES;
             first = true;
@@ -371,7 +420,9 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         if (batch.remaining() != bytes) {
             throw new IllegalStateException("batch measured as " + bytes + " bytes has " + batch.remaining());
         }
+        torn = true;
         active.file().writeDurably(position, batch);
+        torn = false;
         sequence++;
         position += bytes;
         if (first) {
@@ -449,6 +500,12 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
             last = entry.index();
         }
         return last;
+    }
+
+    private LogException failOrWait(String what, IOException cause) {
+        return FileErrors.isFull(cause, disk)
+                ? new DiskFullException(disk.place() + ": " + cause.getMessage(), cause)
+                : fail(what, cause);
     }
 
     private LogFailedException fail(String what, IOException cause) {

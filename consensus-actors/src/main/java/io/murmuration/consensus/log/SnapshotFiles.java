@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ public final class SnapshotFiles {
     private final long clusterId;
     private final int kept;
     private final List<SnapshotMeta> finished = new ArrayList<>();
-    private final Set<String> underWay = new TreeSet<>();
+    private final Map<String, Disk.File> underWay = new TreeMap<>();
     private @Nullable Deferred deferred;
 
     /** A snapshot without a file. */
@@ -49,15 +49,19 @@ public final class SnapshotFiles {
             throw new IllegalArgumentException("a snapshot needs an index and a term of at least 1: " + meta);
         }
         String name = FileNames.snapshot(meta.index(), meta.term(), false);
-        if (!underWay.add(name)) {
+        if (underWay.containsKey(name)) {
             throw new IllegalStateException("the snapshot at index " + meta.index() + " is already being written");
         }
+        Disk.File file = null;
         try {
-            Disk.File file = disk.create(name, 0);
+            file = disk.create(name, 0);
+            underWay.put(name, file);
             ByteBuffer header = SnapshotFormat.header(clusterId, meta);
             return new SnapshotWriter(this, meta, file, header);
         } catch (IOException e) {
-            underWay.remove(name);
+            if (file != null) {
+                giveUp(meta, file);
+            }
             throw new LogException("creating a snapshot in " + place() + " failed: " + e.getMessage(), e);
         }
     }
@@ -126,19 +130,26 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Reads and verifies all snapshots, without changing them. Returns the intact ones, the newest
+     * Reads and verifies snapshots, without changing them. Returns the intact ones, the newest
      * first.
      *
+     * @param all whether to verify the content of those that a newer intact one makes needless
      * @param damage receives the damage of the others
      */
-    synchronized List<SnapshotMeta> scan(List<String> names, List<DamagedLogException> damage) throws IOException {
+    synchronized List<SnapshotMeta> scan(List<String> names, boolean all, List<DamagedLogException> damage)
+            throws IOException {
         finished.clear();
-        for (String name : names) {
+        for (String name : names.stream().sorted(Comparator.reverseOrder()).toList()) {
             if (!FileNames.isSnapshot(name)) {
                 continue;
             }
             try (SnapshotReader reader = open(name)) {
-                reader.verify();
+                if (all
+                        || finished.stream()
+                                .noneMatch(
+                                        newer -> newer.index() > reader.meta().index())) {
+                    reader.verify();
+                }
                 finished.add(reader.meta());
             } catch (DamagedLogException e) {
                 damage.add(e);
@@ -162,7 +173,29 @@ public final class SnapshotFiles {
         finished.removeIf(other -> other.index() == meta.index() && other.term() == meta.term());
         finished.add(meta);
         finished.sort(Comparator.comparingLong(SnapshotMeta::index).thenComparingLong(SnapshotMeta::term));
-        while (finished.size() > kept) {
+        keepNewest(kept);
+    }
+
+    /** Deletes all finished snapshots but the newest. */
+    synchronized void dropPrevious() throws IOException {
+        keepNewest(1);
+    }
+
+    /** Returns the size of the snapshots that are being written. */
+    synchronized long unfinishedBytes() {
+        long bytes = 0;
+        for (Disk.File file : underWay.values()) {
+            try {
+                bytes += file.sizeBytes();
+            } catch (IOException closed) {
+                // It is about to be renamed.
+            }
+        }
+        return bytes;
+    }
+
+    private void keepNewest(int count) throws IOException {
+        while (finished.size() > count) {
             SnapshotMeta oldest = finished.remove(0);
             if (deferred != null && deferred.meta.equals(oldest)) {
                 deferred = null;

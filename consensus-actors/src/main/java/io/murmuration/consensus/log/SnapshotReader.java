@@ -18,6 +18,8 @@ public final class SnapshotReader implements AutoCloseable {
     private final SnapshotFormat.Header header;
     private final long totalBytes;
     private final byte[] chunk = new byte[SnapshotFormat.CHUNK_BYTES];
+    private final ByteBuffer frame =
+            ByteBuffer.allocate(SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES);
     private long chunkNumber = -1;
     private int chunkBytes;
 
@@ -110,9 +112,9 @@ public final class SnapshotReader implements AutoCloseable {
         chunkNumber = -1;
         long at = SnapshotFormat.chunkAt(number, header.headerBytes());
         long expected = Math.min(SnapshotFormat.CHUNK_BYTES, totalBytes - number * SnapshotFormat.CHUNK_BYTES);
-        ByteBuffer frame = ByteBuffer.allocate(SnapshotFormat.CHUNK_HEADER_BYTES + (int) expected);
+        frame.clear().limit(SnapshotFormat.CHUNK_HEADER_BYTES + (int) expected);
         int read = file.read(at, frame);
-        if (read < frame.capacity() || frame.getInt(4) != expected) {
+        if (read < frame.limit() || frame.getInt(4) != expected) {
             throw SnapshotFormat.damaged(file, at, "a chunk is truncated or has the wrong length");
         }
         System.arraycopy(frame.array(), SnapshotFormat.CHUNK_HEADER_BYTES, chunk, 0, (int) expected);

@@ -14,6 +14,8 @@ public final class SnapshotWriter implements AutoCloseable {
     private final SnapshotMeta meta;
     private final Disk.File file;
     private final byte[] chunk = new byte[SnapshotFormat.CHUNK_BYTES];
+    private final ByteBuffer framed =
+            ByteBuffer.allocate(SnapshotFormat.CHUNK_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES);
     private long position;
     private long chunks;
     private int inChunk;
@@ -84,8 +86,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
 
     private void writeChunk() throws IOException {
-        ByteBuffer framed = ByteBuffer.allocate(SnapshotFormat.CHUNK_HEADER_BYTES + inChunk);
-        framed.putInt(SnapshotFormat.chunkCrc(chunks, chunk, inChunk)).putInt(inChunk);
+        framed.clear().putInt(SnapshotFormat.chunkCrc(chunks, chunk, inChunk)).putInt(inChunk);
         framed.put(chunk, 0, inChunk).flip();
         position += framed.remaining();
         file.write(position - framed.remaining(), framed);

@@ -2,6 +2,7 @@ package io.murmuration.consensus.log;
 
 import io.murmuration.consensus.api.Histogram;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.LogStore;
@@ -40,6 +41,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
          * @param reason says what happened and what to do
          */
         void failed(LogException reason);
+
+        /** The disk is full. Appends wait until a {@link #look} finds space for them. */
+        default void waits(DiskFullException reason) {}
     }
 
     /** If writes take longer than this, they are left to the log's thread. */
@@ -69,6 +73,12 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private boolean writing;
     private boolean preparing = true;
     private @Nullable LogException failure;
+
+    /** Appends that the log has accepted, and for which the disk had no space. */
+    private final List<Queued> unsynced = new ArrayList<>();
+
+    private boolean retrying;
+    private volatile DiskSpace space = DiskSpace.UNLIMITED;
 
     private final Object statsMonitor = new Object();
     private final Histogram.Counter appendToSync = new Histogram.Counter();
@@ -127,7 +137,12 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
      */
     public boolean isQuiet() {
         synchronized (monitor) {
-            return queue.isEmpty() && !writing && !closing && failure == null && usualWriteNanos <= QUICK_NANOS;
+            return queue.isEmpty()
+                    && unsynced.isEmpty()
+                    && !writing
+                    && !closing
+                    && failure == null
+                    && usualWriteNanos <= QUICK_NANOS;
         }
     }
 
@@ -175,6 +190,24 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     public void compact(long upTo) {
         log.compact(upTo);
         wakePreparer();
+    }
+
+    /**
+     * Has the space on the disk measured, in the background, and appends that wait for space tried
+     * again.
+     */
+    public void look() {
+        wakePreparer();
+    }
+
+    /** Returns the space at the last {@link #look}, new segment or compaction. */
+    public DiskSpace space() {
+        return space;
+    }
+
+    /** See {@link SegmentedLog#keepRoom}. */
+    public void keepRoom(long forSnapshotBytes) {
+        log.keepRoom(forSnapshotBytes);
     }
 
     public SnapshotFiles snapshots() {
@@ -260,7 +293,11 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         List<Queued> batch = new ArrayList<>();
         try {
             while (take(batch)) {
-                write(batch);
+                if (takeUnsynced(batch)) {
+                    sync(batch, true, true);
+                } else {
+                    write(batch);
+                }
                 batch.clear();
             }
         } catch (LogException e) {
@@ -279,9 +316,24 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         for (Queued queued : batch) {
             mustSync |= log.append(queued.append());
         }
+        sync(batch, mustSync, false);
+    }
+
+    /** @param again whether the disk had no space for the batch before */
+    private void sync(List<Queued> batch, boolean mustSync, boolean again) {
         if (mustSync) {
             long begunNanos = clock.getAsLong();
-            log.sync();
+            try {
+                log.sync();
+            } catch (DiskFullException full) {
+                synchronized (monitor) {
+                    unsynced.addAll(batch);
+                }
+                if (!again) {
+                    listener.waits(full);
+                }
+                return;
+            }
             long usual = usualWriteNanos; // written by one thread at a time
             usualWriteNanos = usual + (clock.getAsLong() - begunNanos - usual) / AVERAGED;
         }
@@ -301,7 +353,12 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private boolean take(List<Queued> batch) {
         synchronized (monitor) {
             writing = false;
-            awaitUnless(() -> !queue.isEmpty());
+            awaitUnless(() -> unsynced.isEmpty() ? !queue.isEmpty() : retrying);
+            retrying = false;
+            if (!unsynced.isEmpty()) {
+                writing = !closing && failure == null;
+                return writing;
+            }
             long bytes = 0;
             while (failure == null && !queue.isEmpty()) {
                 long next = queue.element().bytes();
@@ -317,10 +374,22 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
         }
     }
 
+    private boolean takeUnsynced(List<Queued> batch) {
+        synchronized (monitor) {
+            boolean any = batch.addAll(unsynced);
+            unsynced.clear();
+            return any;
+        }
+    }
+
     private void prepare() {
         try {
             while (awaitPreparation()) {
-                log.prepareNext();
+                space = log.prepareNext();
+                synchronized (monitor) {
+                    retrying = true;
+                    monitor.notifyAll();
+                }
             }
         } catch (LogException e) {
             fail(e);

@@ -70,8 +70,11 @@ public final class FeatureLevel {
     /** A leader relieves replicas whose nodes advertise that they leave. */
     public static final int HANDOVER = 11;
 
+    /** Keys and the history are counted by the heap that they take in this release. */
+    public static final int PACKED_KEYS = 12;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = CLOCK_NUMBERS;
+    public static final int NEWEST = PACKED_KEYS;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

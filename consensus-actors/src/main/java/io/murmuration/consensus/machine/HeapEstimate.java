@@ -91,6 +91,16 @@ public interface HeapEstimate {
      */
     byte @Nullable [] fit(long heldBytes, boolean isSure);
 
+    /** Returns the heap that the state and its history take. */
+    default long heapBytes() {
+        return takenBytes();
+    }
+
+    /** Returns the heap that the part of a snapshot takes that has been read so far. */
+    default long restoredBytes() {
+        return 0;
+    }
+
     /** Returns the size of former state that only the last snapshot still refers to, in bytes. */
     long frozenBytes();
 

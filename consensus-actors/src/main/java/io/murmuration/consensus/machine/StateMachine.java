@@ -36,6 +36,12 @@ public interface StateMachine {
     }
 
     /**
+     * The group has this feature level from now on. Called when it rises, and after a snapshot was
+     * restored.
+     */
+    default void runsAt(int level) {}
+
+    /**
      * Answers a query. Does not change the state.
      *
      * @param question valid during the call only

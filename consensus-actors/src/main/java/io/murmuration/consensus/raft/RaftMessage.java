@@ -89,16 +89,17 @@ public sealed interface RaftMessage {
      *
      * @param heldBytes size of the state in the sender's heap; 0 = unknown
      */
-    record HeartbeatReply(long from, long to, long term, long round, long heldBytes) implements RaftMessage {
+    record HeartbeatReply(long from, long to, long term, long round, long heldBytes, long diskBytes)
+            implements RaftMessage {
 
         /** Creates a reply without the size of the state. */
         public HeartbeatReply(long from, long to, long term, long round) {
-            this(from, to, term, round, 0);
+            this(from, to, term, round, 0, 0);
         }
 
-        /** Returns the same reply with {@code heldBytes}. */
-        public HeartbeatReply holding(long bytes) {
-            return new HeartbeatReply(from, to, term, round, bytes);
+        /** Returns the same reply with what heap and disk hold. */
+        public HeartbeatReply holding(long inHeap, long onDisk) {
+            return new HeartbeatReply(from, to, term, round, inHeap, onDisk);
         }
 
         @Override

@@ -27,7 +27,7 @@ record AccountKeys(KeySpace keys, SessionView sessions) implements Accounts {
             return entry.version() > 0 ? entry : null;
         }
         Version version = keys.get(key);
-        return version == null ? null : version.entry;
+        return version == null ? null : version.entry();
     }
 
     @Override
@@ -39,7 +39,7 @@ record AccountKeys(KeySpace keys, SessionView sessions) implements Accounts {
             return List.of();
         }
         TreeMap<Bytes, KeyValue> found = new TreeMap<>();
-        keys.live(range).forEach(version -> found.put(version.entry.key(), version.entry));
+        keys.live(range).forEach(version -> found.put(version.key(), version.entry()));
         keys.scanUnrevised(range, entry -> {
             found.put(entry.key(), entry);
             return true;

@@ -46,21 +46,26 @@ final class ChangeLog {
         Version get(Bytes key);
     }
 
-    /** Adds a change. {@code head} is the version before it, be it a put or a deletion. */
-    void append(Version made, @Nullable Version head) {
-        KeyValue replaced = head == null || !head.isLive() ? null : head.entry;
+    /**
+     * Adds a change, and returns the heap that it takes.
+     *
+     * @param head the version before it, be it a put or a deletion
+     */
+    long append(Version made, @Nullable Version head) {
+        Version replaced = head == null || !head.isLive() ? null : head;
         HistoryBlock tail = blocks.isEmpty() ? null : blocks.get(blocks.size() - 1);
-        if (tail == null || !tail.hasRoom(made.entry, replaced)) {
+        if (tail == null || !tail.hasRoom(made, replaced)) {
             tail = spare == null ? new HistoryBlock() : spare;
             spare = null;
             blocks.add(tail);
         }
         long previous = head != null && isKept(head.place) ? head.place : 0;
         made.place = end();
-        tail.add(made.entry, replaced, previous);
+        tail.add(made, replaced, previous);
         if (previous != 0) {
-            block(previous).setNext(change(previous), made.place);
+            block(previous).setDistanceToNext(change(previous), Math.toIntExact(made.place - previous));
         }
+        return tail.heapBytes(tail.size() - 1);
     }
 
     private boolean isKept(long place) {
@@ -179,7 +184,7 @@ final class ChangeLog {
      */
     @Nullable
     Version at(Version head, long revision) {
-        if (head.entry.modRevision() <= revision) {
+        if (head.modRevision <= revision) {
             return head.isLive() ? head : null;
         }
         for (long place = head.place; isKept(place); place = block(place).previous(change(place))) {
@@ -187,10 +192,10 @@ final class ChangeLog {
             if (block.revision(change(place)) <= revision) {
                 return null; // a deletion, as the change after it replaced nothing
             }
-            KeyValue replaced =
-                    block.replacedRevision(change(place)) <= revision ? block.replaced(change(place)) : null;
+            Version replaced =
+                    block.replacedRevision(change(place)) <= revision ? block.replacedVersion(change(place)) : null;
             if (replaced != null) {
-                return new Version(replaced);
+                return replaced;
             }
         }
         return null;
@@ -211,6 +216,7 @@ final class ChangeLog {
         private final Newest newest;
         private long following;
         private @Nullable HistoryBlock current;
+        private long place;
         private int at;
 
         private View(List<HistoryBlock> blocks, long firstBlock, long start, long end, Newest newest) {
@@ -221,8 +227,8 @@ final class ChangeLog {
             this.newest = newest;
         }
 
-        private HistoryBlock block(long place) {
-            return blocks.get((int) (place / CHANGES - firstBlock));
+        private HistoryBlock block(long of) {
+            return blocks.get((int) (of / CHANGES - firstBlock));
         }
 
         private HistoryBlock block() {
@@ -237,6 +243,7 @@ final class ChangeLog {
             if (following >= end) {
                 return false;
             }
+            place = following;
             current = block(following);
             at = change(following);
             following = at + 1 < current.size() ? following + 1 : (following / CHANGES + 1) * CHANGES;
@@ -257,8 +264,8 @@ final class ChangeLog {
 
         /** Says whether the key has not changed since. */
         boolean isNewest() {
-            long next = block().next(at);
-            return next == 0 || next >= end;
+            long next = place + block().distanceToNext(at);
+            return next == place || next >= end;
         }
 
         /** Returns what the change made of the key. */
@@ -266,12 +273,12 @@ final class ChangeLog {
             if (!isPut()) {
                 return Version.deleted(key(), revision());
             }
-            long next = block().next(at);
             KeyValue made;
             if (isNewest()) {
                 Version head = newest.get(key());
-                made = head == null ? null : head.entry;
+                made = head == null ? null : head.entry();
             } else {
+                long next = place + block().distanceToNext(at);
                 made = block(next).replaced(change(next));
             }
             if (made == null) {
@@ -296,6 +303,11 @@ final class ChangeLog {
             return replacedRevision() == 0
                     ? 0
                     : Growth.OVERHEAD_BYTES + block().keyBytes(at) + block().replacedValueBytes(at);
+        }
+
+        /** Returns the heap that the change takes. */
+        long heapBytes() {
+            return block().heapBytes(at);
         }
 
         /** Returns the size of what is not live any more by this change. */

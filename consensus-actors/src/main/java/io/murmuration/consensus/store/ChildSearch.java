@@ -95,7 +95,7 @@ final class ChildSearch {
     private @Nullable Bytes first(KeyRange range) {
         Bytes[] found = new Bytes[1];
         keys.scan(range, asOf, false, version -> {
-            found[0] = version.entry.key();
+            found[0] = version.key();
             return false;
         });
         return found[0];

@@ -16,7 +16,8 @@ final class Comparisons {
     /** Evaluates guards on users, roles and tokens, which are single keys. */
     static boolean holdForRights(List<Compare> guards, AccountKeys keys) {
         for (Compare guard : guards) {
-            if (!holds(guard, keys.get(guard.range().from()))) {
+            KeyValue entry = keys.get(guard.range().from());
+            if (!holds(guard, entry == null ? null : Version.of(entry))) {
                 return false;
             }
         }
@@ -44,17 +45,17 @@ final class Comparisons {
         return view.scan(guard.range(), KeySpace.NOW, false, entry -> holds(guard, entry));
     }
 
-    private static boolean holds(Compare guard, @Nullable KeyValue entry) {
+    private static boolean holds(Compare guard, @Nullable Version entry) {
         if (guard.target() == Target.VALUE) {
             return entry != null && matches(guard, entry.value().compareTo(guard.value()));
         }
         long number = entry == null
                 ? 0
                 : switch (guard.target()) {
-                    case VERSION -> entry.version();
-                    case CREATE_REVISION -> entry.createRevision();
-                    case MOD_REVISION -> entry.modRevision();
-                    case SESSION -> entry.session();
+                    case VERSION -> entry.version;
+                    case CREATE_REVISION -> entry.createRevision;
+                    case MOD_REVISION -> entry.modRevision;
+                    case SESSION -> entry.session;
                     case VALUE, HOLDS -> throw new AssertionError();
                 };
         return matches(guard, Long.compare(number, guard.number()));

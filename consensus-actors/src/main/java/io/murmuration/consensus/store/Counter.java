@@ -10,12 +10,17 @@ import io.murmuration.consensus.machine.Growth;
  *
  * @param next number to assign
  */
-record Counter(Bytes prefix, long next) {
+record Counter(Bytes prefix, long next) implements Tree.Keyed {
 
     static final int DIGITS = 10;
     static final long NUMBERS = 10_000_000_000L;
 
     static final long FIRST = 1;
+
+    @Override
+    public Bytes key() {
+        return prefix;
+    }
 
     /** Returns the key with this number. */
     static Bytes key(Bytes prefix, long number) {

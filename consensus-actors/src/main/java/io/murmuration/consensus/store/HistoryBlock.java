@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class HistoryBlock {
 
     /** Changes of a block, at most. */
-    static final int CHANGES = 512;
+    static final int CHANGES = 1_024;
 
-    static final int BYTES = 128 << 10;
+    static final int BYTES = Character.MAX_VALUE;
 
-    /** Values that are larger stay the objects they are. */
+    /** Versions with larger values stay the objects they are. */
     private static final int COPIED_BYTES = 4 << 10;
 
     /** A block takes no more changes once the values it refers to have this many bytes. */
@@ -33,18 +33,21 @@ final class HistoryBlock {
     private static final int REPLACED_CREATION = 24;
     private static final int REPLACED_VERSION = 32;
     private static final int REPLACED_SESSION = 40;
-    private static final int KEY_BYTES = 48;
-    private static final int VALUE_BYTES = 52;
-    private static final int IS_PUT = 56;
-    private static final int KEY = 57;
+    private static final int VALUE_BYTES = 48;
+    private static final int KEY_BYTES = 52;
+    private static final int IS_PUT = 54;
+    private static final int KEY = 55;
+
+    /** Bytes of a change in the arrays beside the block. */
+    private static final int INDEX_BYTES = Character.BYTES + Integer.BYTES;
 
     /** So that a thread that reads a place while it is written gets the old or the new one. */
-    private static final VarHandle LONGS = MethodHandles.arrayElementVarHandle(long[].class);
+    private static final VarHandle INTS = MethodHandles.arrayElementVarHandle(int[].class);
 
     private final ByteBuffer bytes = ByteBuffer.allocate(BYTES);
-    private final int[] ends = new int[CHANGES];
-    private final long[] next = new long[CHANGES];
-    private @Nullable Bytes @Nullable [] referred;
+    private final char[] ends = new char[CHANGES];
+    private final int[] next = new int[CHANGES];
+    private @Nullable Version @Nullable [] referred;
     private long referredBytes;
     private int size;
 
@@ -57,9 +60,9 @@ final class HistoryBlock {
         return referredBytes;
     }
 
-    boolean hasRoom(KeyValue made, @Nullable KeyValue replaced) {
-        int value = replaced == null ? 0 : replaced.value().size();
-        int copied = KEY + made.key().size() + (value > COPIED_BYTES ? 0 : value);
+    boolean hasRoom(Version made, @Nullable Version replaced) {
+        int value = replaced == null ? 0 : replaced.valueBytes();
+        int copied = KEY + made.keyBytes() + (value > COPIED_BYTES ? 0 : value);
         return size < CHANGES && end() + copied <= BYTES && referredBytes < REFERRED_BYTES;
     }
 
@@ -72,43 +75,44 @@ final class HistoryBlock {
      *
      * @param previous place of the previous change of the key; 0 = none
      */
-    void add(KeyValue made, @Nullable KeyValue replaced, long previous) {
+    void add(Version made, @Nullable Version replaced, long previous) {
         int at = end();
-        Bytes key = made.key();
-        Bytes value = replaced == null ? Bytes.EMPTY : replaced.value();
-        bytes.putLong(at + REVISION, made.modRevision())
+        int valueBytes = replaced == null ? 0 : replaced.valueBytes();
+        bytes.putLong(at + REVISION, made.modRevision)
                 .putLong(at + PREVIOUS, previous)
-                .putLong(at + REPLACED_REVISION, replaced == null ? 0 : replaced.modRevision())
-                .putLong(at + REPLACED_CREATION, replaced == null ? 0 : replaced.createRevision())
-                .putLong(at + REPLACED_VERSION, replaced == null ? 0 : replaced.version())
-                .putLong(at + REPLACED_SESSION, replaced == null ? 0 : replaced.session())
-                .putInt(at + KEY_BYTES, key.size())
-                .putInt(at + VALUE_BYTES, value.size())
-                .put(at + IS_PUT, (byte) (made.version() > 0 ? 1 : 0))
+                .putLong(at + REPLACED_REVISION, replaced == null ? 0 : replaced.modRevision)
+                .putLong(at + REPLACED_CREATION, replaced == null ? 0 : replaced.createRevision)
+                .putLong(at + REPLACED_VERSION, replaced == null ? 0 : replaced.version)
+                .putLong(at + REPLACED_SESSION, replaced == null ? 0 : replaced.session)
+                .putShort(at + KEY_BYTES, (short) made.keyBytes())
+                .putInt(at + VALUE_BYTES, valueBytes)
+                .put(at + IS_PUT, (byte) (made.isLive() ? 1 : 0))
                 .position(at + KEY);
-        key.writeTo(bytes);
-        if (value.size() > COPIED_BYTES) {
-            refer(value);
+        if (replaced == null) {
+            made.copyTo(bytes, false);
         } else {
-            value.writeTo(bytes);
+            replaced.copyTo(bytes, valueBytes <= COPIED_BYTES);
+            if (valueBytes > COPIED_BYTES) {
+                refer(replaced);
+            }
         }
         next[size] = 0;
-        ends[size] = bytes.position();
+        ends[size] = (char) bytes.position();
         size++;
     }
 
-    private void refer(Bytes value) {
+    private void refer(Version replaced) {
         if (referred == null) {
-            referred = new @Nullable Bytes[CHANGES];
+            referred = new @Nullable Version[CHANGES];
         }
-        referred[size] = value;
-        referredBytes += value.size();
+        referred[size] = replaced;
+        referredBytes += replaced.valueBytes();
     }
 
     /** Frees a value that it refers to. No other thread may read the block. */
     void forget(int change) {
         if (referred != null && referred[change] != null) {
-            referredBytes -= referred[change].size();
+            referredBytes -= referred[change].valueBytes();
             referred[change] = null;
         }
     }
@@ -134,12 +138,31 @@ final class HistoryBlock {
     }
 
     Bytes key(int change) {
-        int at = start(change);
-        return copy(at + KEY, bytes.getInt(at + KEY_BYTES));
+        return copy(start(change) + KEY, keyBytes(change));
     }
 
     int keyBytes(int change) {
-        return bytes.getInt(start(change) + KEY_BYTES);
+        return bytes.getChar(start(change) + KEY_BYTES);
+    }
+
+    /** Returns the heap that a change takes, with the version that marks a deleted key. */
+    long heapBytes(int change) {
+        long version = Version.HEAP_BYTES + keyBytes(change);
+        int value = replacedValueBytes(change);
+        long inBlock = (long) INDEX_BYTES + KEY + keyBytes(change);
+        return inBlock + value + (value > COPIED_BYTES ? version : 0) + (isPut(change) ? 0 : version);
+    }
+
+    /** As {@link #replaced}, without a copy of a large value. */
+    @Nullable
+    Version replacedVersion(int change) {
+        Version large = referredBy(change);
+        KeyValue copied = large == null ? replaced(change) : null;
+        return copied == null ? large : Version.of(copied);
+    }
+
+    private @Nullable Version referredBy(int change) {
+        return replacedValueBytes(change) > COPIED_BYTES && referred != null ? referred[change] : null;
     }
 
     /** Returns the revision of the entry that it replaced; 0 = there was none. */
@@ -167,10 +190,8 @@ final class HistoryBlock {
     }
 
     private Bytes replacedValue(int change) {
-        int at = start(change);
-        int length = bytes.getInt(at + VALUE_BYTES);
-        Bytes value = length > COPIED_BYTES && referred != null ? referred[change] : null;
-        return value != null ? value : copy(at + KEY + bytes.getInt(at + KEY_BYTES), length);
+        Version large = referredBy(change);
+        return large != null ? large.value() : copy(start(change) + KEY + keyBytes(change), replacedValueBytes(change));
     }
 
     private Bytes copy(int from, int length) {
@@ -184,12 +205,12 @@ final class HistoryBlock {
         return bytes.getLong(start(change) + PREVIOUS);
     }
 
-    /** Returns the place of the next change of the key; 0 = there is none yet. */
-    long next(int change) {
-        return (long) LONGS.getOpaque(next, change);
+    /** Returns how many places later the key has changed next; 0 = it has not yet. */
+    int distanceToNext(int change) {
+        return (int) INTS.getOpaque(next, change);
     }
 
-    void setNext(int change, long place) {
-        LONGS.setOpaque(next, change, place);
+    void setDistanceToNext(int change, int places) {
+        INTS.setOpaque(next, change, places);
     }
 }

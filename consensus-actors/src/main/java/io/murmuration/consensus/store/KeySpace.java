@@ -4,6 +4,8 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.lock.LockKey;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.WorkBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySpace implements History {
 
-    /** Bytes that a kept change takes in addition to the versions: its entry in the log. */
+    /** What a change counts in addition to its versions, below {@link FeatureLevel#PACKED_KEYS}. */
     private static final long CHANGE_BYTES = 32;
 
     /** Reads the current state, including changes that are not finished yet. */
@@ -34,7 +36,7 @@ final class KeySpace implements History {
 
     private final Tree<Version> keys = new Tree<>();
     private final Tree<Counter> counters = new Tree<>();
-    private final Tree<KeyValue> unrevised = new Tree<>();
+    private final Tree<Version> unrevised = new Tree<>();
     private final ChangeLog log = new ChangeLog(keys::get);
     private final TreeMap<Long, TreeSet<Bytes>> bound = new TreeMap<>();
     private final PageCounts pageCounts = new PageCounts();
@@ -48,7 +50,10 @@ final class KeySpace implements History {
     private long lockBytes;
     private long lockKeys;
     private long boundKeys;
+    private long boundKeyBytes;
     private long historyBytes;
+    private long packedHistoryBytes;
+    private boolean packed;
     private long frozenRevision;
     private long frozenBytes;
     private long hash;
@@ -66,7 +71,7 @@ final class KeySpace implements History {
             long hash,
             Numbering numbering,
             Tree.View<Counter> counters,
-            Tree.View<KeyValue> unrevised,
+            Tree.View<Version> unrevised,
             Tree.View<Version> keys,
             ChangeLog.View log) {}
 
@@ -116,7 +121,30 @@ final class KeySpace implements History {
     }
 
     long historyBytes() {
-        return historyBytes;
+        return packed ? packedHistoryBytes : historyBytes;
+    }
+
+    /** Returns the heap that the history takes, however it is counted. */
+    long packedHistoryBytes() {
+        return packedHistoryBytes;
+    }
+
+    /**
+     * Sets whether the history is counted by the heap that it takes. All replicas must compact
+     * alike, so that begins at a feature level.
+     */
+    void countPacked(boolean fromNowOn) {
+        packed = fromNowOn;
+    }
+
+    boolean countsPacked() {
+        return packed;
+    }
+
+    /** Returns the heap that the existing keys and the counters take. */
+    long heapBytes() {
+        long bindings = boundKeys * Growth.BOUND_BYTES + boundKeyBytes;
+        return liveBytes() - liveKeys() * (Growth.OVERHEAD_BYTES - Version.HEAP_BYTES) + bindings;
     }
 
     /** Returns the part of {@link #liveBytes} that locks and elections use. */
@@ -265,15 +293,16 @@ final class KeySpace implements History {
     /** Returns an entry that has no revision and no history: see {@link AccountKeys}. */
     @Nullable
     KeyValue unrevised(Bytes key) {
-        return unrevised.get(key);
+        Version found = unrevised.get(key);
+        return found == null ? null : found.entry();
     }
 
     /** Visits such entries in order. */
     void scanUnrevised(KeyRange range, Node.Visitor<KeyValue> visitor) {
         effort += SEEK;
-        unrevised.ascend(range.from(), range.to(), true, entry -> {
+        unrevised.ascend(range.from(), range.to(), true, found -> {
             effort += 2;
-            return visitor.visit(entry);
+            return visitor.visit(found.entry());
         });
     }
 
@@ -289,18 +318,18 @@ final class KeySpace implements History {
 
     /** Removes such an entry, if there is one. */
     void removeUnrevised(Bytes key) {
-        KeyValue before = unrevised.get(key);
+        Version before = unrevised.get(key);
         if (before != null) {
             unrevised.remove(key);
-            liveBytes -= Version.sizeBytes(before);
-            frozenBytes += Version.sizeBytes(before);
+            liveBytes -= before.sizeBytes();
+            frozenBytes += before.sizeBytes();
             mix(key.fingerprint());
         }
     }
 
     /** Restores such an entry from a snapshot. */
     void restoreUnrevised(KeyValue entry) {
-        unrevised.put(entry.key(), entry);
+        unrevised.put(entry.key(), Version.of(entry));
         liveBytes += Version.sizeBytes(entry);
     }
 
@@ -308,7 +337,7 @@ final class KeySpace implements History {
     @Nullable
     Version put(Bytes key, Bytes value, long session) {
         Version head = keys.get(key);
-        change(new Version(entryAfterPut(head, key, value, session)), head);
+        change(entryAfterPut(head, key, value, session), head);
         return head != null && head.isLive() ? head : null;
     }
 
@@ -320,70 +349,72 @@ final class KeySpace implements History {
     private KeyValue entryAfterPut(@Nullable Version head, Bytes key, Bytes value, long session) {
         long next = revision + 1;
         return head == null || !head.isLive()
-                ? new KeyValue(head == null ? key : head.entry.key(), value, next, next, 1, session)
-                : new KeyValue(
-                        head.entry.key(), value, head.entry.createRevision(), next, head.entry.version() + 1, session);
+                ? new KeyValue(key, value, next, next, 1, session)
+                : new KeyValue(key, value, head.createRevision, next, head.version + 1, session);
     }
 
     /** Deletes an existing key. */
     void delete(Version head) {
-        change(new Version(Version.deleted(head.entry.key(), revision + 1)), head);
+        change(Version.deleted(head.key(), revision + 1), head);
     }
 
-    private void change(Version now, @Nullable Version head) {
+    private void change(KeyValue now, @Nullable Version head) {
         effort += CHANGE;
         record(now, head);
         changing = true;
-        mix(now.entry.key().fingerprint());
-        mix(now.entry.value().fingerprint());
-        mix(now.entry.modRevision());
-        mix(now.entry.version());
-        mix(now.entry.session());
+        mix(now.key().fingerprint());
+        mix(now.value().fingerprint());
+        mix(now.modRevision());
+        mix(now.version());
+        mix(now.session());
     }
 
     /** Adds a change of a key, whose newest version was {@code head}. */
-    private void record(Version now, @Nullable Version head) {
+    private void record(KeyValue entry, @Nullable Version head) {
         Version before = head != null && head.isLive() ? head : null;
-        place(now, before);
-        log.append(now, head);
+        Version now = Version.of(entry);
+        place(entry.key(), now, before);
+        packedHistoryBytes += log.append(now, head);
         historyBytes += CHANGE_BYTES + (now.isLive() ? 0 : now.sizeBytes()) + (before == null ? 0 : before.sizeBytes());
     }
 
-    private void place(Version now, @Nullable Version before) {
-        keys.put(now.entry.key(), now, now.isLive());
+    private void place(Bytes key, Version now, @Nullable Version before) {
+        keys.put(key, now, now.isLive());
         if (before != null) {
-            count(before, -1);
-            unbind(before.entry);
+            count(key, before, -1);
+            unbind(key, before.session);
         }
         if (now.isLive()) {
-            count(now, 1);
-            bind(now.entry);
+            count(key, now, 1);
+            bind(key, now.session);
         }
     }
 
-    private void count(Version version, int sign) {
+    private void count(Bytes key, Version version, int sign) {
         long bytes = sign * version.sizeBytes();
         liveBytes += bytes;
-        if (LockKey.isOurs(version.entry.key())) {
+        if (LockKey.isOurs(key)) {
             lockBytes += bytes;
             lockKeys += sign;
         }
     }
 
-    private void bind(KeyValue entry) {
-        if (entry.session() != 0) {
-            bound.computeIfAbsent(entry.session(), none -> new TreeSet<>()).add(entry.key());
+    private void bind(Bytes key, long session) {
+        if (session != 0) {
+            bound.computeIfAbsent(session, none -> new TreeSet<>()).add(key);
             boundKeys++;
+            boundKeyBytes += key.size();
         }
     }
 
-    private void unbind(KeyValue entry) {
-        if (entry.session() != 0) {
-            SortedSet<Bytes> others = boundTo(entry.session());
-            others.remove(entry.key());
+    private void unbind(Bytes key, long session) {
+        if (session != 0) {
+            SortedSet<Bytes> others = boundTo(session);
+            others.remove(key);
             boundKeys--;
+            boundKeyBytes -= key.size();
             if (others.isEmpty()) {
-                bound.remove(entry.session());
+                bound.remove(session);
             }
         }
     }
@@ -407,7 +438,7 @@ final class KeySpace implements History {
 
     private void compactSurplus() {
         long before = oldest;
-        while (historyBytes > bounds.historyBytes() && oldest < revision) {
+        while (historyBytes() > bounds.historyBytes() && oldest < revision) {
             compactOldest();
         }
         if (oldest != before) {
@@ -430,6 +461,7 @@ final class KeySpace implements History {
 
     private void forget(ChangeLog.View change) {
         historyBytes -= CHANGE_BYTES + change.historyBytes();
+        packedHistoryBytes -= change.heapBytes();
         if (change.replacedRevision() <= frozenRevision) {
             frozenBytes += change.replacedBytes();
         }
@@ -461,7 +493,7 @@ final class KeySpace implements History {
 
     /** Restores a key from a snapshot. */
     void restoreUnchanged(KeyValue entry) {
-        place(new Version(entry), null);
+        place(entry.key(), Version.of(entry), null);
     }
 
     /** Restores a change from a snapshot, after all changes before it. */
@@ -469,7 +501,7 @@ final class KeySpace implements History {
         if (older != null) {
             restoreUnchanged(older);
         }
-        record(new Version(entry), keys.get(entry.key()));
+        record(entry, keys.get(entry.key()));
     }
 
     /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyView {
 
     /** Keys of the store, or one entry that is going to be put. */
-    private record Part(KeyRange range, @Nullable KeyValue entry) {}
+    private record Part(KeyRange range, @Nullable Version entry) {}
 
     private final KeySpace keys;
     private final boolean hidesReserved;
@@ -41,7 +41,7 @@ final class KeyView {
 
     /** Shows an entry from now on. No other planned change may concern its key. */
     void planPut(KeyValue entry) {
-        plan(new Part(KeyRange.single(entry.key()), entry));
+        plan(new Part(KeyRange.single(entry.key()), Version.of(entry)));
     }
 
     /** Leaves out the keys of a range from now on. It may contain no planned put. */
@@ -57,7 +57,7 @@ final class KeyView {
     }
 
     /** As {@link KeySpace#scan}. */
-    boolean scan(KeyRange range, long asOf, boolean descending, Node.Visitor<KeyValue> visitor) {
+    boolean scan(KeyRange range, long asOf, boolean descending, Node.Visitor<Version> visitor) {
         List<Part> parts = parts(range, asOf);
         for (int i = 0; i < parts.size(); i++) {
             if (!scan(parts.get(descending ? parts.size() - 1 - i : i), asOf, descending, visitor)) {
@@ -67,15 +67,15 @@ final class KeyView {
         return true;
     }
 
-    private boolean scan(Part part, long asOf, boolean descending, Node.Visitor<KeyValue> visitor) {
-        KeyValue entry = part.entry();
+    private boolean scan(Part part, long asOf, boolean descending, Node.Visitor<Version> visitor) {
+        Version entry = part.entry();
         if (entry != null) {
             return visitor.visit(entry);
         } else if (part.range().isSingle()) {
             Version version = keys.get(part.range().from(), asOf);
-            return version == null || visitor.visit(version.entry);
+            return version == null || visitor.visit(version);
         }
-        return keys.scan(part.range(), asOf, descending, version -> visitor.visit(version.entry));
+        return keys.scan(part.range(), asOf, descending, visitor);
     }
 
     /** Returns the number of keys in a range, without visiting each. */

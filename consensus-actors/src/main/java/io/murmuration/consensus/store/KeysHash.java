@@ -2,10 +2,8 @@ package io.murmuration.consensus.store;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
-import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Limits;
-import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.RequiredRights;
 import io.murmuration.consensus.command.StoreFormat;
 import io.murmuration.consensus.command.StoreQuery;
@@ -46,7 +44,7 @@ public record KeysHash(long revision, long compactedBelow, long hash, Bytes next
         });
     }
 
-    private static final class Part implements Node.Visitor<KeyValue> {
+    private static final class Part implements Node.Visitor<Version> {
 
         private long hash;
         private int entries;
@@ -58,18 +56,18 @@ public record KeysHash(long revision, long compactedBelow, long hash, Bytes next
         }
 
         @Override
-        public boolean visit(KeyValue entry) {
+        public boolean visit(Version entry) {
             if (entries++ == Limits.ENTRIES || bytes >= Limits.ANSWER_BYTES) {
                 next = entry.key();
                 return false;
             }
-            bytes += Output.sizeBytes(entry);
+            bytes += entry.entryBytes();
             mix(entry.key().fingerprint());
             mix(entry.value().fingerprint());
-            mix(entry.createRevision());
-            mix(entry.modRevision());
-            mix(entry.version());
-            mix(entry.session());
+            mix(entry.createRevision);
+            mix(entry.modRevision);
+            mix(entry.version);
+            mix(entry.session);
             return true;
         }
 

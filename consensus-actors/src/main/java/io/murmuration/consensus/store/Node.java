@@ -5,19 +5,21 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a {@link Tree}. A leaf has keys and their values. An inner node has children and, for
- * each except the first, the least key that it may hold. Both count their live values, so deleted
- * ones are neither counted nor visited one by one.
+ * A node of a {@link Tree}. A leaf has values, which know their keys. An inner node has children
+ * and, for each except the first, the least key that it may hold. Both count their live values, so
+ * deleted ones are neither counted nor visited one by one.
  */
-final class Node<V> {
+final class Node<V extends Tree.Keyed> {
 
     static final int WIDTH = 64;
+
+    private static final Bytes[] NO_KEYS = {};
 
     /** Epoch in which the node was created, and in which it may be modified. */
     final long epoch;
 
-    final Bytes[] keys;
-    private final Object[] slots;
+    private final Bytes[] keys;
+    final Object[] slots;
     private final boolean leaf;
     private int count;
 
@@ -34,11 +36,11 @@ final class Node<V> {
         this.slots = slots;
     }
 
-    static <V> Node<V> leaf(long epoch) {
-        return new Node<>(epoch, true, new Bytes[WIDTH], new Object[WIDTH]);
+    static <V extends Tree.Keyed> Node<V> leaf(long epoch) {
+        return new Node<>(epoch, true, NO_KEYS, new Object[WIDTH]);
     }
 
-    static <V> Node<V> above(Node<V> child, long epoch) {
+    static <V extends Tree.Keyed> Node<V> above(Node<V> child, long epoch) {
         Node<V> node = new Node<>(epoch, false, new Bytes[WIDTH], new Object[WIDTH]);
         node.slots[0] = child;
         node.keys[0] = Bytes.EMPTY;
@@ -48,7 +50,7 @@ final class Node<V> {
     }
 
     Node<V> copy(long changed) {
-        Node<V> copy = new Node<>(changed, leaf, keys.clone(), slots.clone());
+        Node<V> copy = new Node<>(changed, leaf, leaf ? NO_KEYS : keys.clone(), slots.clone());
         copy.count = count;
         copy.alive = alive;
         copy.liveBelow = liveBelow;
@@ -106,7 +108,39 @@ final class Node<V> {
      * Returns the slot of the key in a leaf; if it is absent, -1 minus the slot where it belongs.
      */
     int find(Bytes key) {
-        return Arrays.binarySearch(keys, 0, count, key);
+        byte[] sought = key.toArray();
+        int low = 0;
+        int high = count - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = value(middle).compareKey(sought);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return -1 - low;
+    }
+
+    /** Returns how many values of a leaf have a smaller key; null is behind all keys. */
+    private int before(@Nullable Bytes key) {
+        int found = key == null ? count : find(key);
+        return found < 0 ? -1 - found : found;
+    }
+
+    private Bytes keyAt(int place) {
+        return leaf ? value(place).key() : keys[place];
+    }
+
+    /** Copies slots, with their keys if they have any. */
+    private void copy(int from, Node<V> target, int to, int length) {
+        System.arraycopy(slots, from, target.slots, to, length);
+        if (!leaf) {
+            System.arraycopy(keys, from, target.keys, to, length);
+        }
     }
 
     /** Returns the child whose range contains the key. */
@@ -125,17 +159,17 @@ final class Node<V> {
     }
 
     void insert(int place, Bytes key, Object slot) {
-        System.arraycopy(keys, place, keys, place + 1, count - place);
-        System.arraycopy(slots, place, slots, place + 1, count - place);
-        keys[place] = key;
+        copy(place, this, place + 1, count - place);
+        if (!leaf) {
+            keys[place] = key;
+        }
         slots[place] = slot;
         alive += alive & ~first(place); // shifts the following bits by one; the new slot is not live
         count++;
     }
 
     void remove(int place) {
-        System.arraycopy(keys, place + 1, keys, place, count - place - 1);
-        System.arraycopy(slots, place + 1, slots, place, count - place - 1);
+        copy(place + 1, this, place, count - place - 1);
         alive = (alive & first(place)) | ((alive >>> 1) & ~first(place));
         shrinkTo(count - 1);
     }
@@ -146,17 +180,16 @@ final class Node<V> {
      */
     void splitChild(int place, Bytes growing) {
         Node<V> left = child(place);
-        boolean atEnd = left.keys[left.count - 1].compareTo(growing) < 0;
+        boolean atEnd = left.keyAt(left.count - 1).compareTo(growing) < 0;
         int cut = atEnd ? left.count - 1 : left.count / 2;
-        Node<V> right = new Node<>(left.epoch, left.leaf, new Bytes[WIDTH], new Object[WIDTH]);
+        Node<V> right = new Node<>(left.epoch, left.leaf, left.leaf ? NO_KEYS : new Bytes[WIDTH], new Object[WIDTH]);
         right.count = left.count - cut;
-        System.arraycopy(left.keys, cut, right.keys, 0, right.count);
-        System.arraycopy(left.slots, cut, right.slots, 0, right.count);
+        left.copy(cut, right, 0, right.count);
         right.alive = left.alive >>> cut;
         right.liveBelow = left.leaf ? 0 : right.liveBefore(right.count);
         left.liveBelow -= right.liveBelow;
         left.shrinkTo(cut);
-        insert(place + 1, right.keys[0], right);
+        insert(place + 1, right.keyAt(0), right);
     }
 
     /**
@@ -165,8 +198,7 @@ final class Node<V> {
     void mergeChildren(int place) {
         Node<V> left = child(place);
         Node<V> right = child(place + 1);
-        System.arraycopy(right.keys, 0, left.keys, left.count, right.count);
-        System.arraycopy(right.slots, 0, left.slots, left.count, right.count);
+        right.copy(0, left, left.count, right.count);
         if (!right.leaf) {
             left.keys[left.count] = keys[place + 1];
         }
@@ -177,7 +209,9 @@ final class Node<V> {
     }
 
     private void shrinkTo(int smaller) {
-        Arrays.fill(keys, smaller, count, null);
+        if (!leaf) {
+            Arrays.fill(keys, smaller, count, null);
+        }
         Arrays.fill(slots, smaller, count, null);
         alive &= first(smaller);
         count = smaller;
@@ -208,8 +242,7 @@ final class Node<V> {
             live += at.liveBefore(place);
             at = at.child(place);
         }
-        int found = at.find(key);
-        return live + at.liveBefore(found < 0 ? -1 - found : found);
+        return live + at.liveBefore(at.before(key));
     }
 
     /** Returns the leaf that contains the key if any does. */
@@ -237,11 +270,8 @@ final class Node<V> {
             }
             return true;
         }
-        int found = find(from);
-        for (int i = found < 0 ? -1 - found : found; i < count; i++) {
-            if (to != null && keys[i].compareTo(to) >= 0) {
-                return true;
-            }
+        int end = before(to);
+        for (int i = before(from); i < end; i++) {
             if ((all || isLive(i)) && !visitor.visit(value(i))) {
                 return false;
             }
@@ -262,11 +292,8 @@ final class Node<V> {
             }
             return true;
         }
-        int found = to == null ? count : find(to);
-        for (int i = (found < 0 ? -1 - found : found) - 1; i >= 0; i--) {
-            if (keys[i].compareTo(from) < 0) {
-                return true;
-            }
+        int start = before(from);
+        for (int i = before(to) - 1; i >= start; i--) {
             if ((all || isLive(i)) && !visitor.visit(value(i))) {
                 return false;
             }

@@ -52,7 +52,7 @@ final class PutCommand implements StoreCommand {
         return new Growth(
                 stateBytes(before, key, valueBytes, session, overfull),
                 false,
-                wantPrevious && before != null ? before.entry.value().size() : 0);
+                wantPrevious && before != null ? before.valueBytes() : 0);
     }
 
     /** Returns by how much the state grows when a key is set. */
@@ -60,8 +60,8 @@ final class PutCommand implements StoreCommand {
         if (before == null || overfull) {
             return Growth.ofKey(key.size(), valueBytes, session != 0);
         }
-        boolean isBoundNow = session != 0 && before.entry.session() == 0;
-        return valueBytes - before.entry.value().size() + (isBoundNow ? Growth.BOUND_BYTES : 0);
+        boolean isBoundNow = session != 0 && before.session == 0;
+        return valueBytes - before.valueBytes() + (isBoundNow ? Growth.BOUND_BYTES : 0);
     }
 
     @Override

@@ -35,12 +35,12 @@ record RecipeKeys(KeySpace keys, SessionView sessions) implements KeyStore {
     @Override
     public @Nullable KeyValue get(Bytes key) {
         Version version = keys.get(key);
-        return version == null ? null : version.entry;
+        return version == null ? null : version.entry();
     }
 
     @Override
     public boolean scan(KeyRange range, Predicate<KeyValue> visitor) {
-        return keys.scan(range, KeySpace.NOW, false, version -> visitor.test(version.entry));
+        return keys.scan(range, KeySpace.NOW, false, version -> visitor.test(version.entry()));
     }
 
     @Override

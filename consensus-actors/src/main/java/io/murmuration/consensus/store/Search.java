@@ -1,6 +1,5 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
@@ -22,7 +21,7 @@ final class Search {
     private final long asOf;
     private final int limit;
     private final int maxBytes;
-    private final List<KeyValue> entries = new ArrayList<>();
+    private final List<Version> entries = new ArrayList<>();
     private long bytes;
     private boolean more;
 
@@ -79,11 +78,11 @@ final class Search {
         return search;
     }
 
-    private boolean take(KeyValue entry) {
+    private boolean take(Version entry) {
         if (!select.filter().accepts(entry)) {
             return true;
         }
-        int size = Output.ENTRY_BYTES + entry.key().size() + valueOf(entry).size();
+        int size = entry.entryBytes() - (query.keysOnly() ? entry.valueBytes() : 0);
         if (entries.size() == limit || bytes + size > maxBytes) {
             return false;
         }
@@ -94,11 +93,11 @@ final class Search {
 
     /** Takes all entries that are requested, or none: an order has no pages. */
     private void takeSorted() {
-        Comparator<KeyValue> order = select.comparator();
-        PriorityQueue<KeyValue> first = new PriorityQueue<>(order.reversed());
+        Comparator<Sorted> order = Comparator.comparing(Sorted::by, select.comparator());
+        PriorityQueue<Sorted> first = new PriorityQueue<>(order.reversed());
         boolean fits = view.scan(query.range(), asOf, false, entry -> {
             if (select.filter().accepts(entry)) {
-                first.add(entry);
+                first.add(new Sorted(select.order() == Step.Order.VALUE ? entry.entry() : entry.withoutValue(), entry));
             }
             if (first.size() <= limit) {
                 return true;
@@ -107,18 +106,16 @@ final class Search {
             more = true;
             return !select.wantsMoreThan(limit);
         });
-        if (!fits || !first.stream().sorted(order).allMatch(this::take)) {
+        if (!fits || !first.stream().sorted(order).map(Sorted::version).allMatch(this::take)) {
             entries.clear();
             bytes = 0;
             more = true;
         }
     }
 
-    private Bytes valueOf(KeyValue entry) {
-        return query.keysOnly() ? Bytes.EMPTY : entry.value();
-    }
+    private record Sorted(KeyValue by, Version version) {}
 
-    List<KeyValue> entries() {
+    List<Version> entries() {
         return entries;
     }
 
@@ -139,8 +136,8 @@ final class Search {
             view.noteRest(query.range(), entries.get(entries.size() - 1).key(), asOf, count - entries.size());
         }
         out.reserve(1 + 8 + 4 + bytes()).flag(more).i8(count).i4(entries.size());
-        for (KeyValue entry : entries) {
-            out.entry(entry, valueOf(entry));
+        for (Version entry : entries) {
+            entry.write(out, !query.keysOnly());
         }
     }
 }

@@ -92,9 +92,8 @@ public sealed interface Step {
             return (minCreate | maxCreate | minMod | maxMod) == 0;
         }
 
-        boolean accepts(KeyValue entry) {
-            return isWithin(entry.createRevision(), minCreate, maxCreate)
-                    && isWithin(entry.modRevision(), minMod, maxMod);
+        boolean accepts(Version entry) {
+            return isWithin(entry.createRevision, minCreate, maxCreate) && isWithin(entry.modRevision, minMod, maxMod);
         }
 
         private static boolean isWithin(long revision, long min, long max) {

@@ -83,7 +83,9 @@ record StepCommand(Step step, Store store) implements StoreCommand {
         }
         Op.Put op = put.op();
         Version before = store.keys().get(op.key());
-        int valueBytes = (put.keepsValue() && before != null ? before.entry.value() : op.value()).size();
+        int valueBytes = put.keepsValue() && before != null
+                ? before.valueBytes()
+                : op.value().size();
         return PutCommand.stateBytes(before, op.key(), valueBytes, op.session(), overfull);
     }
 

@@ -3,7 +3,6 @@ package io.murmuration.consensus.store;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
-import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.command.Input;
@@ -101,11 +100,11 @@ final class StepPlan {
     private void put(Step.Put put) {
         Op.Put op = put.op();
         Version before = keys.get(op.key());
-        Bytes value = put.keepsValue() && before != null ? before.entry.value() : op.value();
-        long session = put.keepsSession() && before != null ? before.entry.session() : op.session();
+        Bytes value = put.keepsValue() && before != null ? before.value() : op.value();
+        long session = put.keepsSession() && before != null ? before.session : op.session();
         out.u1(Input.PUT).key(Bytes.EMPTY).flag(op.wantPrevious() && before != null);
         if (op.wantPrevious()) {
-            search(Step.Select.of(KeyRange.single(op.key()))).entries().forEach(out::entry);
+            search(Step.Select.of(KeyRange.single(op.key()))).entries().forEach(each -> each.write(out, true));
         }
         changes.add(new Op.Put(op.key(), value, session, false));
         if (path.size() > 1) {
@@ -114,10 +113,10 @@ final class StepPlan {
     }
 
     private void delete(Op.Delete delete) {
-        List<KeyValue> previous =
+        List<Version> previous =
                 delete.wantPrevious() ? search(Step.Select.of(delete.range())).entries() : List.of();
         out.u1(Input.DELETE).i8(view.count(delete.range(), KeySpace.NOW)).i4(previous.size());
-        previous.forEach(out::entry);
+        previous.forEach(each -> each.write(out, true));
         changes.add(new Op.Delete(delete.range(), false));
         if (path.size() > 1) {
             view.planDelete(delete.range());

@@ -75,6 +75,7 @@ public final class Store implements StateMachine, History {
     private QueueTable queues;
     private BucketTable buckets;
     private AccessControl access;
+    private long restoredBytes;
 
     /** Creates an empty store with {@link Bounds#INITIAL}. */
     public Store(SessionView sessions) {
@@ -187,7 +188,7 @@ public final class Store implements StateMachine, History {
         List<Holding> held = new ArrayList<>();
         for (Bytes key : keys.boundTo(session)) {
             Version version = LockKey.isOurs(key) ? keys.get(key) : null;
-            LockEntry entry = version == null ? null : LockEntry.of(version.entry);
+            LockEntry entry = version == null ? null : LockEntry.of(version.entry());
             if (entry != null && entry.isHeld()) {
                 held.add(locks.describe(key, entry));
             }
@@ -322,15 +323,22 @@ public final class Store implements StateMachine, History {
 
     @Override
     public IncrementalTask<Runnable> restoring(Chunks content) {
-        IncrementalTask<KeySpace> restoration = StoreRestorer.of(content);
+        StoreRestorer restoration = StoreRestorer.of(content);
         return effort -> {
             KeySpace restored = restoration.next(effort);
+            restoredBytes = restoration.heapBytes();
             return restored == null ? null : () -> become(restored, access.version() + 1);
         };
     }
 
+    @Override
+    public void runsAt(int level) {
+        keys.countPacked(level >= FeatureLevel.PACKED_KEYS);
+    }
+
     private void become(KeySpace restored, long accessVersion) {
         keys = restored;
+        restoredBytes = 0;
         locks = new LockTable(recipeKeys());
         queues = new QueueTable(recipeKeys());
         queues.restore();
@@ -376,6 +384,10 @@ public final class Store implements StateMachine, History {
     @Override
     public HeapEstimate footprint() {
         return footprint;
+    }
+
+    long restoredBytes() {
+        return restoredBytes;
     }
 
     KeySpace keys() {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the heap that a store uses. The replicated quota counts the bytes of keys and values,
- * and 128 for each key. The objects of a key take more, which is added here.
+ * and 128 for each key. While the group has replicas of earlier releases, a key counts what it
+ * takes in their heaps.
  */
 final class StoreFootprint implements HeapEstimate {
 
@@ -40,10 +41,10 @@ final class StoreFootprint implements HeapEstimate {
     @Override
     public long takenBytes() {
         KeySpace keys = store.keys();
-        return keys.liveBytes()
-                + keys.liveKeys() * Growth.KEY_BYTES
-                + keys.boundKeys() * Growth.BOUND_BYTES
-                + keys.lockKeys() * AcquireCommand.REQUEST_BYTES;
+        long ofKeys = keys.countsPacked()
+                ? keys.heapBytes()
+                : keys.liveBytes() + keys.liveKeys() * Growth.KEY_BYTES + keys.boundKeys() * Growth.BOUND_BYTES;
+        return ofKeys + keys.lockKeys() * AcquireCommand.REQUEST_BYTES;
     }
 
     @Override
@@ -113,6 +114,16 @@ final class StoreFootprint implements HeapEstimate {
         long most = Math.max(heldBytes / MIN_HISTORY_PART, room / step * step);
         // A state that grows and shrinks by a little does not need an entry in the log each time.
         return now < most && most - now <= step ? now : most;
+    }
+
+    @Override
+    public long heapBytes() {
+        return store.keys().heapBytes() + store.keys().packedHistoryBytes();
+    }
+
+    @Override
+    public long restoredBytes() {
+        return store.restoredBytes();
     }
 
     @Override

@@ -37,8 +37,13 @@ final class StoreRestorer implements IncrementalTask<KeySpace> {
      *
      * @throws IllegalArgumentException if the content is damaged or from a newer release
      */
-    static IncrementalTask<KeySpace> of(Chunks content) {
+    static StoreRestorer of(Chunks content) {
         return new StoreRestorer(content);
+    }
+
+    /** Returns the heap that what has been read takes. */
+    long heapBytes() {
+        return partial == null ? 0 : partial.heapBytes() + partial.packedHistoryBytes();
     }
 
     static long mix(long fingerprint, Bytes record) {

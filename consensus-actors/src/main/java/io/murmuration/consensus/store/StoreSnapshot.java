@@ -79,7 +79,7 @@ final class StoreSnapshot implements Chunks {
                 }
             }
             case UNREVISED -> {
-                Visitor<KeyValue> visitor = this::writeUnrevised;
+                Visitor<Version> visitor = this::writeUnrevised;
                 if (frozen.unrevised().ascend(from, visitor)) {
                     from = Bytes.EMPTY;
                     part = Part.UNCHANGED;
@@ -125,28 +125,35 @@ final class StoreSnapshot implements Chunks {
     private boolean writeCounter(Counter counter) {
         scratch.u1(COUNTER).key(counter.prefix()).i8(ahead.number(counter.next()));
         endRecord();
-        return continueAfter(counter.prefix());
+        return continueAfter(counter);
     }
 
-    private boolean writeUnrevised(KeyValue entry) {
-        scratch.u1(UNREVISED).entry(ahead.entry(entry));
-        endRecord();
-        return continueAfter(entry.key());
+    private boolean writeUnrevised(Version entry) {
+        write(UNREVISED, entry);
+        return continueAfter(entry);
     }
 
     private boolean writeUnchanged(Version head) {
-        if (head.entry.modRevision() < frozen.oldest()) {
-            scratch.u1(UNCHANGED).entry(ahead.entry(head.entry));
-            endRecord();
+        if (head.modRevision < frozen.oldest()) {
+            write(UNCHANGED, head);
         }
-        return continueAfter(head.entry.key());
+        return continueAfter(head);
     }
 
-    private boolean continueAfter(Bytes key) {
+    private void write(int tag, Version version) {
+        if (ahead.equals(RecoveryOffsets.NONE)) {
+            version.write(scratch.u1(tag), true);
+        } else {
+            scratch.u1(tag).entry(ahead.entry(version.entry()));
+        }
+        endRecord();
+    }
+
+    private boolean continueAfter(Tree.Keyed last) {
         if (!isFull()) {
             return true;
         }
-        from = key.concat(Bytes.wrap(new byte[1]));
+        from = last.key().concat(Bytes.wrap(new byte[1]));
         return false;
     }
 

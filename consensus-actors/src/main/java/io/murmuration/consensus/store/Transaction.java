@@ -88,7 +88,7 @@ final class Transaction {
 
     private void checkPut(Op.Put put) {
         Version before = keys.get(put.key());
-        checkSession(put.session(), before != null && before.entry.session() == put.session());
+        checkSession(put.session(), before != null && before.session == put.session());
         growth += Growth.OVERHEAD_BYTES + put.key().size() + put.value().size();
         growth -= before == null ? 0 : before.sizeBytes();
         answerBytes += put.key().size();
@@ -177,14 +177,14 @@ final class Transaction {
     private static void writePut(Bytes key, @Nullable Version before, Output out) {
         out.u1(Input.PUT).key(key).flag(before != null);
         if (before != null) {
-            out.entry(before.entry);
+            before.write(out, true);
         }
     }
 
     private int delete(Op.Delete delete, int maxBytes, Output out) {
         List<Version> found = keys.live(delete.range());
         if (!delete.range().isSingle()) {
-            found.removeIf(version -> TxnValidation.RESERVED.contains(version.entry.key()));
+            found.removeIf(version -> TxnValidation.RESERVED.contains(version.key()));
         }
         out.u1(Input.DELETE).i8(found.size());
         int countAt = out.size();
@@ -194,10 +194,10 @@ final class Transaction {
         boolean room = delete.wantPrevious();
         for (Version version : found) {
             keys.delete(version);
-            int size = Output.sizeBytes(version.entry);
+            int size = version.entryBytes();
             room = room && entries < Limits.ENTRIES && size <= bytesLeft;
             if (room) {
-                out.entry(version.entry);
+                version.write(out, true);
                 entries++;
                 bytesLeft -= size;
             }

@@ -14,7 +14,18 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link View} may be read by another thread if it is published safely, for example by a
  * message: its nodes are never changed again.
  */
-final class Tree<V> {
+final class Tree<V extends Tree.Keyed> {
+
+    /** A value of a tree. */
+    interface Keyed {
+
+        Bytes key();
+
+        /** Compares its key with another one, as unsigned bytes. */
+        default int compareKey(byte[] other) {
+            return key().compareTo(Bytes.wrap(other));
+        }
+    }
 
     private static final int SPARSE = Node.WIDTH / 4;
     private static final int FITTING = Node.WIDTH * 3 / 4;
@@ -30,7 +41,7 @@ final class Tree<V> {
     private @Nullable Bytes sought;
 
     /** The content of a tree when it was frozen. */
-    record View<V>(Node<V> root, int size) {
+    record View<V extends Keyed>(Node<V> root, int size) {
 
         @Nullable
         V get(Bytes key) {
@@ -85,7 +96,7 @@ final class Tree<V> {
         return new View<>(root, size);
     }
 
-    /** Sets a live value. */
+    /** Sets a live value, whose key is {@code key}. */
     void put(Bytes key, V value) {
         put(key, value, true);
     }

@@ -135,7 +135,7 @@ class TxnCommand implements StoreCommand {
 
     private long valueBytes(Bytes key) {
         Version now = store.keys().get(key);
-        return now == null ? 0 : now.entry.value().size();
+        return now == null ? 0 : now.valueBytes();
     }
 
     @Override

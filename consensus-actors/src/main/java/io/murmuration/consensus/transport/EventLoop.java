@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * (see {@link EventLoopConfigurator}) it runs actors.
  *
  * <p>Each turn serves the sockets that are ready, runs the timers that are due, then up to {@value
- * #TASKS_PER_TURN} tasks, and at last the end-of-turn tasks, such as writing to the sockets.
+ * #TASKS_PER_TURN} tasks, fewer if they take long, and at last the end-of-turn tasks, such as writing to the sockets.
  *
  * <p>{@link #execute} and the other methods of an executor are thread-safe. Package-private methods
  * are for the loop's own thread.
@@ -54,6 +54,7 @@ public final class EventLoop extends AbstractExecutorService {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
     private static final ThreadLocal<@Nullable EventLoop> CURRENT = new ThreadLocal<>();
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long TASKS_NANOS = 5 * NANOS_PER_MILLI;
 
     private final Queue<Runnable> fromOthers = new ConcurrentLinkedQueue<>();
     private final ArrayDeque<Runnable> own = new ArrayDeque<>();
@@ -287,7 +288,8 @@ public final class EventLoop extends AbstractExecutorService {
     }
 
     private void runTasks() {
-        for (int done = 0; done < TASKS_PER_TURN; ) {
+        long begunNanos = System.nanoTime();
+        for (int done = 0; done < TASKS_PER_TURN && System.nanoTime() - begunNanos < TASKS_NANOS; ) {
             Runnable mine = own.poll();
             if (mine != null) {
                 run(mine);

@@ -92,7 +92,8 @@ final class RaftMessageCodec {
             case WireNumbers.APPEND_REPLY -> new AppendReply(from, to, term, in.i8(), in.flag(), in.i8(), in.i8());
             case WireNumbers.HEARTBEAT -> new Heartbeat(from, to, term, in.i8(), in.i8(), in.i8());
             case WireNumbers.HEARTBEAT_REPLY ->
-                new HeartbeatReply(from, to, term, in.i8(), in.hasMore() ? in.count8() : 0);
+                new HeartbeatReply(
+                        from, to, term, in.i8(), in.hasMore() ? in.count8() : 0, in.hasMore() ? in.count8() : 0);
             case WireNumbers.REQUEST_VOTE -> readVote(from, to, term, in);
             case WireNumbers.VOTE_REPLY -> readVoteReply(from, to, term, in);
             case WireNumbers.INSTALL_SNAPSHOT -> new InstallSnapshot(from, to, term, ValueCodec.readSnapshot(in));
@@ -181,11 +182,14 @@ final class RaftMessageCodec {
         out.i8(heartbeat.leaseNanos());
     }
 
-    /** Writes the size of the state at the end, which milestone 1 skips. */
+    /** Writes what heap and disk hold at the end, where earlier releases skip it. */
     private static void writeHeartbeatReply(HeartbeatReply reply, PacketWriter out) {
         out.i8(reply.round());
-        if (reply.heldBytes() != 0) {
+        if (reply.heldBytes() != 0 || reply.diskBytes() != 0) {
             out.i8(reply.heldBytes());
+        }
+        if (reply.diskBytes() != 0) {
+            out.i8(reply.diskBytes());
         }
     }
 

@@ -46,6 +46,8 @@ final class CounterMachine implements StateMachine {
     final List<Integer> levels = new ArrayList<>();
     final List<Long> elapsed = new ArrayList<>();
     boolean deepStack;
+
+    long sizeBytes = 16;
     boolean mayDiffer;
     /** Receives the state machine that replaces this one. */
     Consumer<CounterMachine> successor = next -> {};
@@ -206,7 +208,7 @@ final class CounterMachine implements StateMachine {
 
     @Override
     public long sizeBytes() {
-        return 16;
+        return sizeBytes;
     }
 
     @Override

@@ -75,7 +75,7 @@ class HeapQuotaTest {
 
         assertFull(refused);
         assertThat(((Response.Failed) refused).message())
-                .contains("0 of the 10000 bytes of its quota", "subtract something, or raise the quota");
+                .contains("of the 10000 bytes of its quota", "subtract something, or raise the quota");
     }
 
     @Test

@@ -52,6 +52,8 @@ final class Node implements GroupEffects {
 
     private @Nullable SnapshotMeta stalledSnapshot;
 
+    /** Whether its own snapshots leave the log as it is. */
+    boolean keepsLog;
     /** Whether writes and snapshots stall. */
     boolean diskStalls;
 
@@ -64,6 +66,12 @@ final class Node implements GroupEffects {
 
     /** How often watchers were told to open their watches at another replica. */
     int movedWatches;
+
+    long snapshotsTaken;
+    /** The size that it reports of each snapshot. */
+    long snapshotBytes;
+    /** What the replica has asked for. */
+    long compactedUpTo;
 
     private final class NoWatches implements WatchService {
 
@@ -219,6 +227,10 @@ final class Node implements GroupEffects {
         return log.firstIndex();
     }
 
+    long snapshotIndex() {
+        return snapshots.lastKey();
+    }
+
     long lastStored() {
         return log.lastIndex();
     }
@@ -254,8 +266,11 @@ final class Node implements GroupEffects {
 
     @Override
     public void writeSnapshot(SnapshotMeta meta, Chunks content) {
+        snapshotsTaken++;
         snapshots.put(meta.index(), drain(content));
-        log.compact(meta);
+        if (!keepsLog) {
+            log.compact(meta);
+        }
         if (snapshotsStall) {
             stalledSnapshot = meta;
         } else {
@@ -292,7 +307,14 @@ final class Node implements GroupEffects {
     }
 
     @Override
-    public void compact(long upTo) {}
+    public void compact(long upTo) {
+        compactedUpTo = upTo;
+    }
+
+    @Override
+    public long snapshotBytes(SnapshotMeta meta) {
+        return snapshotBytes;
+    }
 
     @Override
     public void publish(GroupEvent event) {

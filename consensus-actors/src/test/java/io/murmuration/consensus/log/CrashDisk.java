@@ -251,6 +251,14 @@ final class CrashDisk implements Disk {
         }
 
         @Override
+        public void truncate(long sizeBytes) throws IOException {
+            check(true);
+            change();
+            body.written = Arrays.copyOf(body.written, (int) sizeBytes);
+            body.dirty.tailMap((int) (sizeBytes + SECTOR - 1) / SECTOR).clear();
+        }
+
+        @Override
         public void force() throws IOException {
             check(true);
             change();

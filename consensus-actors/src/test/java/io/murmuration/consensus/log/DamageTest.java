@@ -244,23 +244,19 @@ class DamageTest {
         SegmentedLog log = Logs.create(disk);
         assertRefused(() -> Logs.open(disk), Reason.LOCKED);
         log.close();
-        disk.freeBytes = 100;
         int before = disk.operations;
-        assertRefused(() -> Logs.open(disk), Reason.NO_SPACE);
         disk.writable = false;
         assertRefused(() -> Logs.open(disk), Reason.READ_ONLY);
         assertThat(disk.operations).isEqualTo(before);
     }
 
     @Test
-    void anUnfinishedSegmentCountsAsFreeSpace() throws IOException {
+    void anUnfinishedSegmentOnAFullDiskIsRemoved() throws IOException {
         Logs.create(disk).close();
         long half = Logs.SMALL.segmentBytes() / 2;
         disk.create(SegmentHeader.temporaryName(2), half).close();
 
-        disk.freeBytes = half - 1;
-        assertRefused(() -> Logs.open(disk), Reason.NO_SPACE);
-        disk.freeBytes = half;
+        disk.freeBytes = 0;
         assertThat(Logs.open(disk).recovery().removed()).containsExactly(SegmentHeader.temporaryName(2));
     }
 

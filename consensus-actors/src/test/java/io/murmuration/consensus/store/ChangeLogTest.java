@@ -29,10 +29,10 @@ class ChangeLogTest {
 
     private void change(KeyValue made) {
         Version head = keys.get(made.key());
-        Version now = new Version(made);
+        Version now = Version.of(made);
         log.append(now, head);
         keys.put(made.key(), now);
-        changes.add(new Change(made, head == null || !head.isLive() ? null : head.entry));
+        changes.add(new Change(made, head == null || !head.isLive() ? null : head.entry()));
     }
 
     private static Bytes key(int number) {

@@ -54,7 +54,7 @@ class StoreNumberTest {
         assertThat(store.revision()).isZero();
 
         assertThat(change(COMPARE_AND_SET, "c", -5, 0)).isEqualTo(new Result(0, -5));
-        assertThat(store.keys().get(Bytes.of("/_counters/c")).entry.value()).hasToString("-5");
+        assertThat(store.keys().get(Bytes.of("/_counters/c")).value()).hasToString("-5");
     }
 
     @Test
@@ -181,7 +181,7 @@ class StoreNumberTest {
         assertThat(HexFormat.of()
                         .formatHex(store.keys()
                                 .get(Bytes.of("/_limits/b"))
-                                .entry
+                                .entry()
                                 .value()
                                 .toArray()))
                 .isEqualTo("01" + "0000000000000007" + "4008000000000000" + limit);

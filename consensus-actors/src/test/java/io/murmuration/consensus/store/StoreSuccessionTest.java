@@ -64,8 +64,7 @@ class StoreSuccessionTest {
     /** Takes a revision, a version of a key and of a document, an id, and the number of an item. */
     private static long[] work(Store store) {
         long revision = Stores.put(store, "a", "x");
-        long version =
-                Objects.requireNonNull(store.keys().get(Bytes.of("a"))).entry.version();
+        long version = Objects.requireNonNull(store.keys().get(Bytes.of("a"))).version;
         return new long[] {revision, version, publish(store), id(store, "orders"), items(store)};
     }
 

@@ -19,21 +19,21 @@ class TreeTest {
 
     private static final int KEYS = 12_000;
 
-    private final Tree<Bytes> tree = new Tree<>();
-    private final TreeMap<Bytes, Bytes> map = new TreeMap<>();
+    private final Tree<Counter> tree = new Tree<>();
+    private final TreeMap<Bytes, Counter> map = new TreeMap<>();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void itIsASortedMapWithImmutableViews(long seed) {
         Random random = new Random(seed);
-        Tree.View<Bytes> view = tree.freeze();
-        List<Bytes> then = List.of();
+        Tree.View<Counter> view = tree.freeze();
+        List<Counter> then = List.of();
         for (int step = 0; step < 60_000; step++) {
             boolean growing = step / 15_000 % 2 == 0;
             Bytes key = key(random.nextInt(KEYS));
             if (random.nextInt(10) < (growing ? 8 : 3)) {
-                tree.put(key, key);
-                map.put(key, key);
+                tree.put(key, new Counter(key, 0));
+                map.put(key, new Counter(key, 0));
             } else if (map.remove(key) != null) {
                 tree.remove(key);
             }
@@ -55,11 +55,11 @@ class TreeTest {
     @ValueSource(longs = {11, 12, 13, 14, 15, 16})
     void liveValuesAreCountedAndFoundAmongDeletedOnes(long seed) {
         Random random = new Random(seed);
-        NavigableMap<Bytes, Bytes> live = new TreeMap<>();
-        Tree.View<Bytes> view = tree.freeze();
-        NavigableMap<Bytes, Bytes> then = new TreeMap<>();
+        NavigableMap<Bytes, Counter> live = new TreeMap<>();
+        Tree.View<Counter> view = tree.freeze();
+        NavigableMap<Bytes, Counter> then = new TreeMap<>();
         for (int step = 0; step < 90_000; step++) {
-            change(live, step / 15_000 % 4, Bytes.of("v" + step), random);
+            change(live, step / 15_000 % 4, step, random);
             String moment = "seed " + seed + ", step " + step;
             if (random.nextInt(100) == 0) {
                 Bytes from = key(random.nextInt(KEYS));
@@ -70,7 +70,7 @@ class TreeTest {
                         .isEqualTo(then.headMap(from).size());
             }
             if (random.nextInt(2_000) == 0) {
-                List<Bytes> found = new ArrayList<>();
+                List<Counter> found = new ArrayList<>();
                 view.root().ascend(Bytes.EMPTY, null, false, found::add);
                 assertThat(found).as(moment).isEqualTo(List.copyOf(then.values()));
                 assertThat(view.root().live()).as(moment).isEqualTo(then.size());
@@ -81,14 +81,14 @@ class TreeTest {
         assertThat(contents(tree.freeze())).isEqualTo(List.copyOf(map.values()));
     }
 
-    private void liveRangeIsThatOf(NavigableMap<Bytes, Bytes> live, Bytes from, Random random, String moment) {
+    private void liveRangeIsThatOf(NavigableMap<Bytes, Counter> live, Bytes from, Random random, String moment) {
         Bytes other = key(random.nextInt(KEYS));
         Bytes to = from.compareTo(other) < 0 ? other : null;
-        NavigableMap<Bytes, Bytes> part = part(live, from, to);
+        NavigableMap<Bytes, Counter> part = part(live, from, to);
 
-        List<Bytes> up = new ArrayList<>();
+        List<Counter> up = new ArrayList<>();
         tree.ascend(from, to, false, up::add);
-        List<Bytes> down = new ArrayList<>();
+        List<Counter> down = new ArrayList<>();
         tree.descend(from, to, false, down::add);
 
         assertThat(tree.live(from, to)).as(moment).isEqualTo(part.size());
@@ -97,8 +97,9 @@ class TreeTest {
     }
 
     /** First adds values, then marks them as deleted, then removes them. */
-    private void change(NavigableMap<Bytes, Bytes> live, int phase, Bytes value, Random random) {
+    private void change(NavigableMap<Bytes, Counter> live, int phase, int step, Random random) {
         Bytes key = key(random.nextInt(KEYS));
+        Counter value = new Counter(key, step);
         if (random.nextBoolean()) {
             assertThat(tree.get(key)).isEqualTo(map.get(key));
         }
@@ -121,7 +122,7 @@ class TreeTest {
     @Test
     void liveValuesAreCountedUpToTheEndOfAFullNode() {
         for (int i = 0; i < 3 * Node.WIDTH; i++) {
-            tree.put(key(1_000 + i), Bytes.EMPTY);
+            tree.put(key(1_000 + i), valueOf(1_000 + i));
             assertThat(tree.live(key(1_000), key(2_000))).isEqualTo(i + 1);
         }
     }
@@ -129,23 +130,23 @@ class TreeTest {
     @Test
     void subtreesWithoutLiveValuesAreNotVisited() {
         for (int i = 0; i < 100_000; i++) {
-            tree.put(key(100_000 + i), key(i), i == 70_000);
+            tree.put(key(100_000 + i), valueOf(100_000 + i), i == 70_000);
         }
         clearDeletedSubtrees(tree.freeze().root());
 
-        List<Bytes> found = new ArrayList<>();
+        List<Counter> found = new ArrayList<>();
         tree.ascend(key(100_000), null, false, found::add);
         tree.descend(key(100_000), null, false, found::add);
-        assertThat(found).containsExactly(key(70_000), key(70_000));
+        assertThat(found).containsExactly(valueOf(170_000), valueOf(170_000));
         assertThatThrownBy(() -> tree.ascend(key(100_000), null, true, found::add))
                 .as("visiting a cleared leaf")
                 .isInstanceOf(NullPointerException.class);
     }
 
-    /** Clears the keys of subtrees without a live value, so that a visit fails. */
-    static <V> void clearDeletedSubtrees(Node<V> node) {
+    /** Clears the slots of subtrees without a live value, so that a visit fails. */
+    static <V extends Tree.Keyed> void clearDeletedSubtrees(Node<V> node) {
         if (node.live() == 0) {
-            Arrays.fill(node.keys, null);
+            Arrays.fill(node.slots, null);
         } else if (!node.isLeaf()) {
             for (int i = 0; i < node.count(); i++) {
                 clearDeletedSubtrees(node.child(i));
@@ -157,9 +158,9 @@ class TreeTest {
     void itCanBeEmptiedAndFilledAgain() {
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 20_000; i++) {
-                tree.put(key(i), key(i));
+                tree.put(key(i), valueOf(i));
             }
-            Tree.View<Bytes> full = tree.freeze();
+            Tree.View<Counter> full = tree.freeze();
             for (int i = 0; i < 20_000; i++) {
                 tree.remove(key(round == 1 ? 19_999 - i : i));
                 assertThat(tree.live()).isEqualTo(19_999 - i);
@@ -174,11 +175,11 @@ class TreeTest {
         Bytes from = key(random.nextInt(KEYS));
         Bytes to = random.nextInt(5) == 0 ? null : key(random.nextInt(KEYS));
         int most = 1 + random.nextInt(300);
-        NavigableMap<Bytes, Bytes> part = part(map, from, to);
+        NavigableMap<Bytes, Counter> part = part(map, from, to);
 
-        List<Bytes> up = new ArrayList<>();
+        List<Counter> up = new ArrayList<>();
         tree.ascend(from, to, true, value -> up.add(value) && up.size() < most);
-        List<Bytes> down = new ArrayList<>();
+        List<Counter> down = new ArrayList<>();
         tree.descend(from, to, true, value -> down.add(value) && down.size() < most);
 
         assertThat(up).isEqualTo(part.values().stream().limit(most).toList());
@@ -187,17 +188,21 @@ class TreeTest {
         assertThat(tree.get(from)).isEqualTo(map.get(from));
     }
 
-    private static NavigableMap<Bytes, Bytes> part(NavigableMap<Bytes, Bytes> map, Bytes from, @Nullable Bytes to) {
+    private static NavigableMap<Bytes, Counter> part(NavigableMap<Bytes, Counter> map, Bytes from, @Nullable Bytes to) {
         if (to == null) {
             return map.tailMap(from, true);
         }
         return from.compareTo(to) < 0 ? map.subMap(from, true, to, false) : new TreeMap<>();
     }
 
-    private static List<Bytes> contents(Tree.View<Bytes> view) {
-        List<Bytes> contents = new ArrayList<>();
+    private static List<Counter> contents(Tree.View<Counter> view) {
+        List<Counter> contents = new ArrayList<>();
         view.ascend(Bytes.EMPTY, contents::add);
         return contents;
+    }
+
+    private static Counter valueOf(int number) {
+        return new Counter(key(number), 0);
     }
 
     private static Bytes key(int number) {

@@ -90,7 +90,7 @@ class PacketCodecTest {
         for (Packet packet : new RandomPackets(seed).oneOfEach()) {
             byte[] bytes = encode(packet);
 
-            Packet read = codec.decode(ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + 9)));
+            Packet read = codec.decode(ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + 17)));
 
             assertThat(encode(read)).isEqualTo(bytes);
         }

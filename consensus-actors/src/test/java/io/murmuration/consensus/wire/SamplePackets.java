@@ -57,7 +57,7 @@ final class SamplePackets {
                 new RaftMessage.AppendReply(1, 2, 5, 7, true, 6, 4),
                 new RaftMessage.Heartbeat(1, 2, 5, 6, 9, 1_000),
                 new RaftMessage.HeartbeatReply(1, 2, 5, 9),
-                new RaftMessage.HeartbeatReply(1, 2, 5, 9, 20_000_000),
+                new RaftMessage.HeartbeatReply(1, 2, 5, 9, 20_000_000, 0),
                 new RaftMessage.RequestVote(1, 2, 5, 7, 4, true, false),
                 new RaftMessage.RequestVote(1, 2, 5, 7, 4, false, true),
                 new RaftMessage.VoteReply(1, 2, 5, true, false, 6, 4),

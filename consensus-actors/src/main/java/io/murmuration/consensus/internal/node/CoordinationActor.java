@@ -703,11 +703,13 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         }
     }
 
-    /** Returns whether this node is transient, and others must not count on it for a replica. */
+    /** Returns whether this node runs, but others must not count on it for a replica. */
     private boolean isUnfit() {
         ReplicaHost hosts = replicaHost;
         boolean failed = !failure.isEmpty() || (hosts != null && (hosts.isDecommissioning() || hosts.hasFailed()));
-        return settings.isTransient() && (failed || (spare != null && spare.isUnfit()));
+        return settings.isTransient()
+                ? failed || (spare != null && spare.isUnfit())
+                : hosts != null && hosts.isOutgrown() && !failed;
     }
 
     @Override
@@ -858,9 +860,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     private void publish(CoordinationEvent event) {
-        if (event instanceof Stopped stop) {
-            stopped = stop;
-        }
+        stopped = event instanceof Stopped stop ? stop : event instanceof Joined ? null : stopped;
         eventLog.add(event);
         recovery.published(event);
         listeners.forEach(listener -> listener.tell(event));

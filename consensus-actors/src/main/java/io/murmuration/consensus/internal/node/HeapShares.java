@@ -1,45 +1,90 @@
 package io.murmuration.consensus.internal.node;
 
+import com.typesafe.config.Config;
+import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.raft.SnapshotSender;
 import io.murmuration.consensus.transport.SocketSettings;
 import io.murmuration.consensus.watch.WatchLimits;
 
 /**
- * How a node divides its heap. Each part bounds what it keeps by its share. {@code docs/store.md}
- * lists the shares.
+ * How a node divides the heap that it may take. Each part bounds what it keeps by its share. {@code
+ * docs/store.md} lists the shares.
  *
- * @param heapBytes the most that the heap can grow to
+ * @param processBytes the most that the heap of the process can grow to
+ * @param setBytes the setting {@code heap}; 0 if it is not set
+ * @param isTransient whether the node is transient, and so one instance of a service among many
  */
-public record HeapShares(long heapBytes) {
+public record HeapShares(long processBytes, long setBytes, boolean isTransient) {
 
     /** Objects of the JVM and of Akka, and one request of the largest size. */
     static final long PROGRAM_BYTES = 20L << 20;
 
     private static final long MIB = 1 << 20;
 
-    public static HeapShares ofThisProcess() {
-        return new HeapShares(Runtime.getRuntime().maxMemory());
+    /** From this size on, the other shares hardly grow. */
+    private static final long LARGE_BYTES = 512 * MIB;
+
+    private static final int TRANSIENT_PART = 4;
+
+    /** Returns the shares in this process. */
+    public static HeapShares of(long setBytes, boolean isTransient) {
+        return new HeapShares(Runtime.getRuntime().maxMemory(), setBytes, isTransient);
     }
 
-    /** Returns the bytes for the state of the store: keys and values, locks and sessions. */
-    long state() {
-        return Math.max(MIB, (heapBytes - PROGRAM_BYTES) * 2 / 5);
+    /** Returns the shares in this process, also for a node that takes no part in consensus. */
+    public static HeapShares of(Config application) {
+        Config own = application.getConfig(CoordinationSettings.ROOT);
+        return of(
+                own.getBytes("heap"),
+                own.getBoolean("transient") && own.getString("role").equals("voter"));
     }
 
-    /** Returns the heap with which {@link #state} is at least this, in MiB. */
-    static long mebibytesFor(long stateBytes, boolean isInHeap) {
-        return (PROGRAM_BYTES + (isInHeap ? stateBytes * 4 : stateBytes * 5 / 2)) / MIB + 1;
+    /** Returns the heap that the node may take. */
+    public long bytes() {
+        return setBytes > 0 ? Math.min(setBytes, processBytes) : processBytes / (isTransient ? TRANSIENT_PART : 1);
     }
 
-    /** As {@link #state}, if the heap also has the log, and a snapshot for another replica. */
-    long stateBesideLog() {
-        return Math.max(MIB, (heapBytes - PROGRAM_BYTES) / 4);
+    /** A node in a part of the heap finds the JVM's own objects counted elsewhere. */
+    private long besideProgram() {
+        return bytes() - (bytes() == processBytes ? PROGRAM_BYTES : Math.min(PROGRAM_BYTES, bytes() / 2));
     }
 
-    /** Returns the heap divided by {@code parts}, but at least and at most these MiB. */
+    /**
+     * Returns the bytes for the state of the store: keys and values, locks and sessions. Only a
+     * node that was given its heap takes more than two fifths: a service may need the rest.
+     *
+     * @param isInHeap whether the heap also has the log, and a snapshot for another replica
+     */
+    long state(boolean isInHeap) {
+        if (isInHeap) {
+            return Math.max(MIB, besideProgram() / 4);
+        }
+        long more = setBytes > 0 ? Math.max(0, bytes() - LARGE_BYTES) / 2 : 0;
+        return Math.max(MIB, Math.min(besideProgram() * 2 / 5 + more, bytes() / 100 * 68));
+    }
+
+    /** Returns how to give the node enough heap for a state of this size. */
+    String adviceFor(long stateBytes, boolean isInHeap) {
+        boolean isPart = setBytes > 0 && setBytes < processBytes;
+        long mib = Math.max(1, bytes() / MIB);
+        while (enlarged(mib * MIB, isPart).state(isInHeap) < stateBytes) {
+            mib += Math.max(1, mib / 64);
+        }
+        return isPart
+                ? "set murmuration.consensus.heap to " + mib + " MiB or more, and -Xmx above that"
+                : "start it with more than -Xmx" + mib + "m";
+    }
+
+    private HeapShares enlarged(long bytes, boolean isPart) {
+        return isPart
+                ? new HeapShares(Long.MAX_VALUE, bytes, isTransient)
+                : new HeapShares(bytes, setBytes > 0 ? bytes : 0, isTransient);
+    }
+
+    /** Returns the node's heap divided by {@code parts}, but at least and at most these MiB. */
     public long part(int parts, int least, int most) {
-        return Math.max(least * MIB, Math.min(most * MIB, heapBytes / parts));
+        return Math.max(least * MIB, Math.min(most * MIB, bytes() / parts));
     }
 
     /** Returns the limits of watch events that are not acknowledged yet. */
@@ -67,9 +112,12 @@ public record HeapShares(long heapBytes) {
      * @param isInHeap whether its log and snapshots are in memory
      */
     GroupSettings.Heap ofReplica(boolean isStore, boolean isInHeap) {
-        long state = isInHeap ? stateBesideLog() : state();
+        long state = state(isInHeap);
+        long frozen = Math.max(MIB, Math.min(state / 4, 48 * MIB + state / 16));
+        // A voter holds what was written with a larger heap for as long as the process can.
+        long most = Math.max(2 * MIB, (processBytes - PROGRAM_BYTES) / 20 * 17);
         GroupSettings.Heap heap = isStore
-                ? new GroupSettings.Heap(state, Math.max(MIB, state / 4), part(16, 2, 64))
+                ? new GroupSettings.Heap(state, frozen, part(16, 2, 64)).withMostBytes(most)
                 : GroupSettings.Heap.UNLIMITED;
         return isInHeap ? heap.withLogBytes(part(32, 1, 64)) : heap;
     }

@@ -33,6 +33,8 @@ final class HostedReplica {
     /** Why its log cannot be used; empty if it can. */
     String outdated = "";
 
+    /** Whether its log waits for space. */
+    boolean diskFull;
     /** It was removed from the group, and has not been reported as a member again. */
     boolean out;
 
@@ -91,6 +93,8 @@ final class HostedReplica {
             admission.unheard();
         } else if (event instanceof GroupEvent.QuorumRegained) {
             admission.heard();
+        } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
+            diskFull = event instanceof GroupEvent.DiskFull;
         }
     }
 

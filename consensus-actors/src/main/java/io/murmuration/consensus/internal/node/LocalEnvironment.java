@@ -121,7 +121,7 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
         String name = membership.name().isEmpty() ? "unnamed" : membership.name();
         SecuritySettings security = SecuritySettings.from(system.settings().config());
         SocketSettings usual = SocketSettings.loopback(membership.swim().cluster(), name)
-                .within(HeapShares.ofThisProcess().ofConnections())
+                .within(settings.heap().ofConnections())
                 .encryptedBy(
                         security.keys() == null
                                 ? null

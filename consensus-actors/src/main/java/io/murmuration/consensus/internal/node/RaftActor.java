@@ -30,8 +30,10 @@ import io.murmuration.consensus.internal.node.SnapshotActor.PartRead;
 import io.murmuration.consensus.internal.node.SnapshotActor.PartWritten;
 import io.murmuration.consensus.internal.node.SnapshotActor.Written;
 import io.murmuration.consensus.internal.record.RaftRecorder;
+import io.murmuration.consensus.log.DiskFullException;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.SegmentedLog;
+import io.murmuration.consensus.log.SnapshotReader;
 import io.murmuration.consensus.log.WriteAheadLog;
 import io.murmuration.consensus.machine.Audit;
 import io.murmuration.consensus.machine.Chunks;
@@ -79,6 +81,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     Replaced,
                     Durable,
                     LogFailed,
+                    LogWaits,
                     Opened,
                     PartRead,
                     PartWritten,
@@ -91,6 +94,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     Wake {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftActor.class);
+
+    /** The space on the disk is measured after this time. */
+    private static final long LOOK_NANOS = 1_000_000_000;
 
     /** Packets for this group from one connection. */
     record Arrived(long connection, List<Packet> packets) implements Command {}
@@ -120,6 +126,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     /** The log has failed and accepts no more entries. */
     record LogFailed(LogException reason) implements Command {}
+
+    /** The log waits for space on the disk. */
+    record LogWaits(String why) implements Command {}
 
     /** Requests the status of the group. */
     record Describe(ActorRef<GroupStatus> replyTo) implements Command {}
@@ -152,7 +161,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
      *
      * @param environment is told when a write starts
      * @param made whether the log is new
-     * @param timing settings of ticks and of the log
+     * @param settings of the node
      * @param events receives what the replica publishes, on the actor's thread
      * @param stopped receives the reason when the replica stops taking part
      */
@@ -161,7 +170,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             Transport transport,
             SegmentedLog log,
             boolean made,
-            CoordinationSettings.RaftTiming timing,
+            CoordinationSettings settings,
             Consumer<GroupEvent> events,
             Consumer<String> stopped) {}
 
@@ -209,6 +218,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     private long lastSender;
 
     private long lastSenderConnection;
+    private long lookedNanos;
+    private boolean logWaits;
     private boolean turnComing;
     private boolean stopped;
     private boolean ended;
@@ -223,9 +234,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         this.settings = settings;
         this.parts = parts;
         runtime = Surroundings.of(context.getSystem());
+        lookedNanos = runtime.nowNanos();
         group = GroupId.of(settings.group());
         ActorRef<Command> self = context.getSelf();
-        log = new WriteAheadLog(parts.log(), parts.timing().log(), new WriteAheadLog.Listener() {
+        log = new WriteAheadLog(parts.log(), parts.settings().log(), new WriteAheadLog.Listener() {
             @Override
             public void durable(StorageAppend append) {
                 self.tell(new Durable(append));
@@ -235,12 +247,21 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             public void failed(LogException reason) {
                 self.tell(new LogFailed(reason));
             }
+
+            @Override
+            public void waits(DiskFullException reason) {
+                self.tell(new LogWaits(String.valueOf(reason.getMessage())));
+            }
         });
-        snapshotActor = context.spawn(
-                SnapshotActor.create(log.snapshots(), settings.heap().defersSnapshots(), self.narrow()),
-                "snapshots",
-                DispatcherSelector.blocking());
-        transfers = new SnapshotTransfers(settings.self().replica(), snapshotActor, this::send);
+        // Writing a large snapshot takes many seconds, for which no transfer may wait.
+        Behavior<SnapshotActor.Command> files =
+                SnapshotActor.create(log.snapshots(), settings.heap().defersSnapshots(), self.narrow());
+        snapshotActor = context.spawn(files, "snapshots", DispatcherSelector.blocking());
+        transfers = new SnapshotTransfers(
+                settings.self().replica(),
+                parts.settings().heap().ofSnapshots(),
+                context.spawn(files, "transfers", DispatcherSelector.blocking()),
+                this::send);
         try {
             replica = factory.make(log, this);
             observer = new ReplicaObserver(replica, log);
@@ -293,6 +314,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                 .onMessage(Crashed.class, this::onCrashed)
                 .onMessage(Replaced.class, this::onReplaced)
                 .onMessage(LogFailed.class, this::onLogFailed)
+                .onMessage(LogWaits.class, this::onLogWaits)
                 .onMessage(Opened.class, this::onOpened)
                 .onMessage(PartRead.class, this::onPartRead)
                 .onMessage(PartWritten.class, this::onPartWritten)
@@ -330,7 +352,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             return;
         }
         if (message instanceof SnapshotChunk chunk) {
-            transfers.onChunk(chunk);
+            if (replica.snapshotOffered(chunk.snapshot(), chunk.totalBytes())) {
+                transfers.onChunk(chunk);
+            }
         } else if (message instanceof SnapshotChunkReply reply) {
             transfers.onReply(reply);
             reportEnded();
@@ -343,6 +367,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         while (!waitingAppends.isEmpty() && accepted(waitingAppends.element())) {
             waitingAppends.remove();
         }
+        logWaits = false;
         if (!writing.isEmpty()) {
             writing.remove().run();
         }
@@ -365,12 +390,21 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         }
         if (!stopped) {
             identity.tick(now);
+            lookAtDisk(now);
         }
         if (!stopped && identity.isActive() && replica.tick(now)) {
             transfers.tick();
             reportEnded();
         }
         return turnComing ? this : turn(now);
+    }
+
+    private void lookAtDisk(long now) {
+        replica.diskHas(log.space());
+        if (now - lookedNanos >= (logWaits ? LOOK_NANOS / 10 : LOOK_NANOS)) {
+            lookedNanos = now;
+            log.look();
+        }
     }
 
     private Behavior<Command> turn(long now) {
@@ -447,6 +481,17 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         writing.forEach(Runnable::run);
         writing.clear();
         replica.logFailed(String.valueOf(failed.reason().getMessage()));
+        return wantTurn();
+    }
+
+    private Behavior<Command> onLogWaits(LogWaits waits) {
+        // Virtual time stands still during a write, but must pass during this wait.
+        for (int i = writing.size(); i > 0; i--) {
+            writing.remove().run();
+            writing.add(() -> {});
+        }
+        logWaits = true;
+        replica.logWaits(waits.why());
         return wantTurn();
     }
 
@@ -567,7 +612,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     @Override
     public void store(StorageAppend append) {
-        writing.add(parts.environment().writing());
+        writing.add(logWaits ? () -> {} : parts.environment().writing());
         if (!inlineAppends.isEmpty()) {
             inlineAppends.add(append);
         } else if (waitingAppends.isEmpty() && log.isQuiet()) {
@@ -615,6 +660,18 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     @Override
     public Chunks openSnapshot(SnapshotMeta meta) {
         return log.snapshots().open(meta).chunks();
+    }
+
+    @Override
+    public long snapshotBytes(SnapshotMeta meta) {
+        try (SnapshotReader reader = log.snapshots().open(meta)) {
+            return reader.totalBytes();
+        }
+    }
+
+    @Override
+    public void keepRoom(long snapshotBytes) {
+        log.keepRoom(snapshotBytes);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.CoordinationStats;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
@@ -42,7 +43,6 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
-import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Role;
 import io.murmuration.consensus.session.SessionOwner;
@@ -117,6 +117,10 @@ final class ReplicaHost {
     private boolean released;
     private boolean failed;
     private boolean abandoned;
+    private volatile boolean closing;
+    /** Why the heap does not hold the store; empty if it does. */
+    private String outgrown = "";
+
     private @Nullable ActorRef<BackupActor.Command> backups;
     private CoordinationStats.Backups counted = CoordinationStats.Backups.NONE;
 
@@ -143,7 +147,7 @@ final class ReplicaHost {
         transport = home.transport();
         node = home.node();
         decommissionRequests = new DecommissionRequests(context.getSelf(), transport);
-        LogSettings log = settings.raft().log();
+        LogSettings log = settings.log();
         logs = new GroupLogs(directory, directory.isInHeap() ? log.inHeap() : log);
     }
 
@@ -185,8 +189,7 @@ final class ReplicaHost {
         launch(new Opened(Coordination.STORE, null, log, made), (wal, effects) -> {
             SessionTable sessions = new SessionTable();
             Store store = new Store(sessions, Bounds.INITIAL, settings.store().configured());
-            WatchHub watches =
-                    new WatchHub(store, effects, HeapShares.ofThisProcess().ofWatches());
+            WatchHub watches = new WatchHub(store, effects, settings.heap().ofWatches());
             return new GroupReplica(
                     groupSettings(Coordination.STORE, replica),
                     new GroupReplica.Parts(store, sessions, watches),
@@ -296,7 +299,7 @@ final class ReplicaHost {
                 transport,
                 opened.log(),
                 opened.made(),
-                settings.raft(),
+                settings,
                 event -> self.tell(new ReplicaPublished(name, event)),
                 why -> self.tell(new ReplicaStopped(name, why)));
         ActorRef<RaftActor.Command> actor = context.spawn(
@@ -320,10 +323,10 @@ final class ReplicaHost {
                 self(replica),
                 // The autopilot chooses the voters of the store, and all voters of transient nodes.
                 isStore || settings.isTransient() ? 0 : settings.wantedVotersOfGroups(),
-                settings.raft().core(replica),
+                settings.raft().core(replica, settings.heap()),
                 settings.raft().tick().toNanos(),
                 settings.raft().limits(),
-                HeapShares.ofThisProcess().ofReplica(isStore, directory.isInHeap()));
+                settings.heap().ofReplica(isStore, directory.isInHeap()));
     }
 
     private ReplicaAddress self(long replica) {
@@ -355,8 +358,9 @@ final class ReplicaHost {
             count(saved.event());
             publish.accept(saved.event());
         } else if (command instanceof ReplicaStopped gone) {
-            failed |= gone.group().equals(Coordination.STORE);
-            publish.accept(new CoordinationEvent.Stopped("group '" + gone.group() + "': " + gone.why()));
+            onReplicaStopped(gone.group(), gone.why());
+        } else if (command instanceof ReplicaHostCommand.Outgrown decided) {
+            onOutgrown(decided.isOut());
         } else if (command instanceof Retired retired) {
             onRetired(retired);
         } else if (command instanceof ActorStopped ended) {
@@ -384,6 +388,23 @@ final class ReplicaHost {
             decommissionRequests.answer(ended);
         } else if (command instanceof HandOverTimedOut) {
             replicas.values().forEach(each -> context.stop(each.actor));
+        }
+    }
+
+    private void onReplicaStopped(String group, String why) {
+        boolean isStore = group.equals(Coordination.STORE);
+        if (!isStore || !isOutgrown()) {
+            failed |= isStore;
+            publish.accept(new CoordinationEvent.Stopped("group '" + group + "': " + why));
+        }
+    }
+
+    /** Tells listeners when no replica waits for space any more. */
+    private void onDiskFreed(HostedReplica each) {
+        LOG.info("the log is written again: group={}", each.name);
+        failed &= each.replicated != null;
+        if (!failed && replicas.values().stream().noneMatch(any -> any.diskFull)) {
+            publish.accept(new CoordinationEvent.Joined(clusterId, replicaId));
         }
     }
 
@@ -481,7 +502,13 @@ final class ReplicaHost {
         GroupEvent event = published.event();
         boolean isStore = published.group().equals(Coordination.STORE);
         each.take(event);
-        if (event instanceof GroupEvent.Outdated outdated) {
+        if (event instanceof GroupEvent.DiskFull full) {
+            onReplicaStopped(each.name, full.why());
+        } else if (event instanceof GroupEvent.DiskFreed) {
+            onDiskFreed(each);
+        } else if (event instanceof GroupEvent.HeapTooSmall small) {
+            onHeapTooSmall(each, small);
+        } else if (event instanceof GroupEvent.Outdated outdated) {
             each.outdated = outdated.why();
             if (!isStore) {
                 context.stop(each.actor);
@@ -518,10 +545,14 @@ final class ReplicaHost {
                 context.stop(each.actor);
             }
         }
+        passOn(each, event);
+    }
+
+    private void passOn(HostedReplica each, GroupEvent event) {
         if (each.autopilot != null) {
             each.autopilot.tell(new AutopilotActor.Published(event));
         }
-        if (isStore) {
+        if (each.replicated == null) {
             if (backups != null) {
                 backups.tell(new BackupActor.Published(event));
             }
@@ -534,6 +565,9 @@ final class ReplicaHost {
 
     /** Replaces a replica whose log is outdated by a new one with an id of its own. */
     private void onActorStopped(@Nullable HostedReplica gone) {
+        if (gone != null && gone.autopilot != null) {
+            context.stop(gone.autopilot);
+        }
         if (gone != null && gone.replicated != null && !gone.outdated.isEmpty() && whenStopped == null) {
             setAside(gone.name, gone.outdated);
             node().tell(new CoordinationActor.Host(gone.replicated));
@@ -597,15 +631,49 @@ final class ReplicaHost {
 
     /** Returns why the heap of this process cannot hold that store; empty if it can. */
     String whyNotHeld(StoreStatus store) {
-        long held =
-                HeapShares.ofThisProcess().ofReplica(true, directory.isInHeap()).stateBytes();
+        long held = settings.heap().ofReplica(true, directory.isInHeap()).stateBytes();
         // Locks may exceed the quota by a fifth, which the heaps of the present voters allow.
         long room = replicaId == 0 ? held : held + held / 5;
-        long taken = store.liveBytes() + store.keys() * Growth.KEY_BYTES;
-        return taken <= room || store.quotaBytes() <= held
-                ? ""
-                : "the heap of this node holds " + held + " bytes of the store, which takes " + taken
-                        + ": start it with more than -Xmx" + HeapShares.mebibytesFor(taken, directory.isInHeap()) + "m";
+        return store.liveBytes() <= room || store.quotaBytes() <= held ? "" : tooSmallFor(store.liveBytes());
+    }
+
+    private String tooSmallFor(long stateBytes) {
+        HeapShares heap = settings.heap();
+        boolean isInHeap = directory.isInHeap();
+        return "the heap of this node holds " + heap.state(isInHeap) + " bytes of the store, which takes " + stateBytes
+                + ": " + heap.adviceFor(stateBytes + stateBytes / 4, isInHeap);
+    }
+
+    /** Returns whether the node has given its replica of the store up, for lack of heap. */
+    boolean isOutgrown() {
+        return !outgrown.isEmpty();
+    }
+
+    private void onHeapTooSmall(HostedReplica store, GroupEvent.HeapTooSmall small) {
+        outgrown = tooSmallFor(small.stateBytes());
+        store.actor.tell(RaftActor.Wake.CLOSE);
+        if (small.votes() || settings.isTransient()) {
+            onOutgrown(false);
+        } else {
+            LOG.warn("this node gives its replica up, and goes on as a client: reason={}", outgrown);
+        }
+        if (!small.votes()) {
+            ActorRef<CoordinationActor.Command> self = node();
+            Timing timing = Timing.of(context.getSystem());
+            CompletionStage<Boolean> out =
+                    new OutgrownLearner(new GroupAdmin(storeCalls()), store.replica, timing, () -> !closing).remove();
+            out.thenAccept(isOut -> self.tell(new ReplicaHostCommand.Outgrown(isOut)));
+        }
+    }
+
+    private void onOutgrown(boolean isClient) {
+        if (!failed) {
+            failed = !isClient;
+            publish.accept(
+                    isClient
+                            ? new CoordinationEvent.Waiting("this node has no replica: " + outgrown)
+                            : new CoordinationEvent.Stopped(outgrown));
+        }
     }
 
     long nowNanos() {
@@ -648,6 +716,7 @@ final class ReplicaHost {
      */
     List<Replicated<?, ?>> abandon(Runnable then) {
         whenStopped = then;
+        closing = true;
         abandoned = true;
         if (backups != null) {
             context.stop(backups);
@@ -788,6 +857,7 @@ final class ReplicaHost {
     /** Transfers leadership to other nodes, then stops all replicas. */
     void stop(Runnable then) {
         whenStopped = then;
+        closing = true;
         for (HostedReplica each : replicas.values()) {
             ActorRef<GroupStatus> answer =
                     context.messageAdapter(GroupStatus.class, status -> new Retired(status.group(), status));

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Snapshots that one replica is sending or receiving. Only its actor uses it. */
 final class SnapshotTransfers {
 
-    private static final long MAX_BYTES = 8L << 30;
+    /** The heap limits the store more closely; this is for the groups of applications. */
+    private static final long MAX_BYTES = 64L << 30;
 
     /** Receives the result of a transfer. */
     @FunctionalInterface
@@ -30,12 +31,14 @@ final class SnapshotTransfers {
     private final ActorRef<SnapshotActor.Command> files;
     private final Consumer<RaftMessage> send;
     private final SnapshotReceiver receiver;
-    private final SnapshotSender.Pace pace = HeapShares.ofThisProcess().ofSnapshots();
+    private final SnapshotSender.Pace pace;
     private final Map<Long, InstallSnapshot> opening = new TreeMap<>();
     private final Map<Long, SnapshotSender> senders = new TreeMap<>();
     private final Map<Long, Boolean> ended = new TreeMap<>();
 
-    SnapshotTransfers(long replica, ActorRef<SnapshotActor.Command> files, Consumer<RaftMessage> send) {
+    SnapshotTransfers(
+            long replica, SnapshotSender.Pace pace, ActorRef<SnapshotActor.Command> files, Consumer<RaftMessage> send) {
+        this.pace = pace;
         this.files = files;
         this.send = send;
         receiver = new SnapshotReceiver(replica, MAX_BYTES);

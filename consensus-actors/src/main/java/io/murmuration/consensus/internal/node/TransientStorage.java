@@ -37,9 +37,7 @@ final class TransientStorage {
 
     TransientStorage(CoordinationSettings settings, String cluster, NodeDirectory directory) {
         this.directory = directory;
-        log = directory.isInHeap()
-                ? settings.raft().log().inHeap()
-                : settings.raft().log();
+        log = directory.isInHeap() ? settings.log().inHeap() : settings.log();
         CoordinationSettings.Backups wanted = settings.backups();
         backups = wanted.dir().isEmpty() ? null : new TransientBackups(Path.of(wanted.dir()), cluster, wanted.keep());
     }

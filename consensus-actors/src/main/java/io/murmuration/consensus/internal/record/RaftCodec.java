@@ -247,7 +247,7 @@ final class RaftCodec {
                 yield new AppendEntries(from, self, ofTerm, previous, previousTerm, entries, index(in));
             }
             case HEARTBEAT -> new Heartbeat(from, self, term(in), index(in), in.number(), in.number());
-            case HEARTBEAT_REPLY -> new HeartbeatReply(from, self, term(in), in.number(), in.number());
+            case HEARTBEAT_REPLY -> new HeartbeatReply(from, self, term(in), in.number(), in.number(), 0);
             case READ_INDEX -> new ReadIndex(from, self, in.signed());
             case READ_INDEX_REPLY -> new ReadIndexReply(from, self, term(in), index(in), in.signed());
             default -> throw new BadRecordException("there is no step of the kind " + kind);

@@ -3,11 +3,6 @@ package io.murmuration.consensus.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.machine.HeapEstimate;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,7 +20,7 @@ class HeapSharesTest {
 
     /** Returns the size from which the store takes no more keys. */
     private static long now(int heapMib) {
-        long state = new HeapShares(heap(heapMib)).state();
+        long state = new HeapShares(heap(heapMib), 0, false).state(false);
         return state - state / HeapEstimate.MARGIN_PART;
     }
 
@@ -35,12 +30,32 @@ class HeapSharesTest {
     }
 
     @Test
-    void theStoreOfTheLauncherHoldsAsMuchAsInMilestone1() throws IOException {
-        Path launcher = Path.of(System.getProperty("murmuration.root", ".."), "murmuration");
-        Matcher heap = Pattern.compile("-Xmx(\\d+)m -Xmn20m").matcher(Files.readString(launcher));
-        assertThat(heap.find()).isTrue();
+    void theSmallestHeapOfTheLauncherHoldsAsMuchAsInMilestone1() {
+        assertThat(now(96)).isGreaterThan(before(LAUNCHER_BEFORE));
+    }
 
-        assertThat(now(Integer.parseInt(heap.group(1)))).isGreaterThan(before(LAUNCHER_BEFORE));
+    @ParameterizedTest
+    @ValueSource(ints = {64, 96, 512, 1_024, 65_536})
+    void aNodeThatWasGivenItsHeapHoldsAtLeastAsMuchAsOneThatSharesIt(int heapMib) {
+        long heap = heap(heapMib);
+        assertThat(new HeapShares(heap, Long.MAX_VALUE, false).state(false))
+                .isBetween(new HeapShares(heap, 0, false).state(false), heap / 10 * 7);
+    }
+
+    @Test
+    void aTransientNodeTakesAQuarterOfTheHeapUnlessItIsSet() {
+        assertThat(new HeapShares(1L << 30, 0, true).bytes()).isEqualTo(256L << 20);
+        assertThat(new HeapShares(1L << 30, 600L << 20, true).bytes()).isEqualTo(600L << 20);
+    }
+
+    @Test
+    void theAdviceNamesWhatLimitsTheNodeAndIsEnough() {
+        long state = 100L << 20;
+        assertThat(new HeapShares(96L << 20, Long.MAX_VALUE, false).adviceFor(state, false))
+                .endsWith("-Xmx270m");
+        assertThat(new HeapShares(96L << 20, 0, true).adviceFor(state, false)).containsPattern("-Xmx10[89]\\dm");
+        assertThat(new HeapShares(1L << 30, 64L << 20, true).adviceFor(state, false))
+                .contains("heap to 27");
     }
 
     @ParameterizedTest

@@ -97,7 +97,7 @@ class RaftCodecTest {
             case 1 -> new AppendReply(from, SELF, term, index, false, 0, 0);
             case 2 -> new AppendReply(from, SELF, term, index, true, number(random), number(random));
             case 3 -> new Heartbeat(from, SELF, term, index, number(random), number(random));
-            case 4 -> new HeartbeatReply(from, SELF, term, number(random), number(random));
+            case 4 -> new HeartbeatReply(from, SELF, term, number(random), number(random), 0);
             case 5 -> new StorageAppended(SELF, term, index, number(random), number(random));
             case 6 -> new ReadIndex(from, SELF, random.nextLong());
             case 7 -> new ReadIndexReply(from, SELF, term, index, random.nextLong());

@@ -2,6 +2,7 @@ package io.murmuration.etcd.internal;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.etcd.internal.auth.AuthService;
 import io.murmuration.etcd.internal.auth.Gate;
 import io.murmuration.etcd.internal.call.Headers;
@@ -40,11 +41,13 @@ public final class Services {
         LeaderCheck leader = new LeaderCheck(coordination.kv());
         methods = new Methods(leader.before(node.before(new FirstRevision(coordination::kv).before(gatekeeper))));
 
+        long heapBytes = HeapShares.of(system.settings().config()).bytes();
+
         // KV
-        new KvService(headers).addTo(methods);
+        new KvService(headers, heapBytes).addTo(methods);
 
         // Watch, Lock, Election
-        new WatchService(coordination, headers, gatekeeper, leader, WatchService.Limits.of(progressInterval))
+        new WatchService(coordination, headers, gatekeeper, leader, WatchService.Limits.of(heapBytes, progressInterval))
                 .addTo(methods);
         new LockService(headers, LockService.MOST_WAITING).addTo(methods);
 

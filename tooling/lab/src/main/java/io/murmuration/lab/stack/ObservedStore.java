@@ -110,6 +110,11 @@ final class ObservedStore implements StateMachine {
     }
 
     @Override
+    public void runsAt(int level) {
+        store.runsAt(level);
+    }
+
+    @Override
     public long hash() {
         return store.hash();
     }

@@ -185,21 +185,41 @@ class LauncherTest {
     }
 
     @Test
-    void onlyANodeWithEtcdGetsThatModuleAndALargerHeap() throws Exception {
+    void onlyANodeWithEtcdGetsThatModule() throws Exception {
         for (String etcd : List.of("node --etcd 127.0.0.1:2379", "node --memory --etcd=127.0.0.1:2379")) {
             assertThat(argumentsOfJava(etcd))
-                    .contains("/lib/etcd/* ", "-Xmx512m", "-XX:+ExitOnOutOfMemoryError")
-                    .contains("-XX:TieredStopAtLevel=1")
+                    .contains("/lib/etcd/* ", "-XX:+ExitOnOutOfMemoryError")
                     .endsWith("AgentMain " + etcd + "\n");
         }
         for (String other : List.of("node --name etcd", "kv put -- --etcd on")) {
-            assertThat(argumentsOfJava(other)).contains(" -jar ").doesNotContain("lib/etcd", "-Xmx512m");
+            assertThat(argumentsOfJava(other)).contains(" -jar ").doesNotContain("lib/etcd");
         }
     }
 
+    @Test
+    void aNodeChoosesItsCollectorByItsHeapUnlessTheUserHasChosen() throws Exception {
+        assertThat(argumentsOfJava("node")).containsPattern(" -Xmx\\d+m ").doesNotContain("TieredStopAtLevel");
+        assertThat(argumentsOfJava("-Xmx4g -Xmx512M", "node"))
+                .contains("UseSerialGC")
+                .doesNotContain("G1");
+        assertThat(argumentsOfJava("-Xmx1g", "node"))
+                .contains("UseG1GC")
+                .containsOnlyOnce("-Xmx")
+                .doesNotContain("Serial");
+        assertThat(argumentsOfJava("-XX:+UseZGC -Xmx1g", "node")).doesNotContain("G1", "Serial", "-Xmn");
+        assertThat(argumentsOfJava("-XX:MaxRAMPercentage=50", "node")).doesNotContain("-Xmx");
+    }
+
     private String argumentsOfJava(String words) throws IOException, InterruptedException {
+        return argumentsOfJava("", words);
+    }
+
+    private String argumentsOfJava(String options, String words) throws IOException, InterruptedException {
         Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
-        Process process = command("bash", "-c", "bash '" + top.resolve("murmuration") + "' " + words)
+        Process process = command(
+                        "bash",
+                        "-c",
+                        "MURMURATION_JAVA_OPTS='" + options + "' bash '" + top.resolve("murmuration") + "' " + words)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         return said(process, process.getInputStream());

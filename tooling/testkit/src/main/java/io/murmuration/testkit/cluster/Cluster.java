@@ -94,6 +94,10 @@ public final class Cluster implements AutoCloseable {
         disks.get(node.number() - 1).fill();
     }
 
+    void freeDisk(Node node) {
+        disks.get(node.number() - 1).free();
+    }
+
     void damageLog(Node node, String group) {
         disks.get(node.number() - 1).damage(group);
     }

@@ -120,11 +120,17 @@ public final class Faults {
 
     /**
      * Makes a node's writes fail, as on a full disk: its replicas stop at the next write. After
-     * {@link #crash} and {@link #restart} there is space again.
+     * {@link #freeDisk}, or {@link #crash} and {@link #restart}, there is space again.
      */
     public void fillDisk(Node node) {
         inject(node, "fill the disk of", State.RUNNING, State.PAUSED);
         cluster.fillDisk(node);
+    }
+
+    /** Ends what {@link #fillDisk} has begun. The node's replicas then go on by themselves. */
+    public void freeDisk(Node node) {
+        inject(node, "free the disk of", State.RUNNING, State.PAUSED);
+        cluster.freeDisk(node);
     }
 
     /**

@@ -58,8 +58,33 @@ class DiskTest {
             }
             assertFull(cluster, kv.put("a", "2"));
 
-            assertThat(stopped).singleElement().asString().contains("No space left on device", "check the disk");
+            assertThat(stopped).singleElement().asString().contains("No space left on device", "free space there");
             assertThat(stopped).noneMatch(why -> why.contains("empty data directory"));
+
+            cluster.faults().freeDisk(only);
+            cluster.time().advance(Duration.ofSeconds(1));
+            cluster.await(kv.put("a", "3"));
+        }
+    }
+
+    @Test
+    void aClusterGoesOnWithoutARestartWhenItsFullDisksAreFreed() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Kv kv = cluster.node(1).coordination().kv();
+            cluster.await(kv.put("kept", "1"));
+            cluster.nodes().forEach(this::listen);
+            cluster.nodes().forEach(cluster.faults()::fillDisk);
+            assertThatThrownBy(() -> cluster.await(kv.put("a", "1"))).isInstanceOf(CoordinationException.class);
+            assertThat(stopped).hasSize(3);
+
+            cluster.nodes().forEach(cluster.faults()::freeDisk);
+
+            cluster.await(kv.put("a", "2"));
+            assertThat(cluster.await(kv.get("kept"))).isPresent();
+            stopped.clear();
+            cluster.nodes().forEach(this::listen);
+            cluster.time().advance(MOMENT);
+            assertThat(stopped).as("what a new listener is told").isEmpty();
         }
     }
 

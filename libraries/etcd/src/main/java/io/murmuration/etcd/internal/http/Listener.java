@@ -1,6 +1,7 @@
 package io.murmuration.etcd.internal.http;
 
 import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.security.LiveKeys;
@@ -43,7 +44,8 @@ public final class Listener {
 
     /** Binds the address, and waits for that. */
     public static Listener open(ActorSystem<?> system, InetSocketAddress bind, Methods methods) throws IOException {
-        return open(system, bind, methods, Runtime.getRuntime().maxMemory());
+        return open(
+                system, bind, methods, HeapShares.of(system.settings().config()).bytes());
     }
 
     /** The heap has room for a connection in each 32 KiB, and an eighth of it for the backlog. */

@@ -39,8 +39,8 @@ public final class KvService {
     private final Headers headers;
     private final ReadMemory memory;
 
-    public KvService(Headers headers) {
-        this(headers, ReadMemory.ofThisProcess());
+    public KvService(Headers headers, long heapBytes) {
+        this(headers, ReadMemory.of(heapBytes));
     }
 
     KvService(Headers headers, ReadMemory memory) {

@@ -24,8 +24,8 @@ final class ReadMemory {
     /**
      * Returns an eighth of the rest of the heap: a response is copied three times on its way out.
      */
-    static ReadMemory ofThisProcess() {
-        return new ReadMemory(Math.max(MIN_BYTES, (Runtime.getRuntime().maxMemory() - SPARED_BYTES) / 8));
+    static ReadMemory of(long heapBytes) {
+        return new ReadMemory(Math.max(MIN_BYTES, (heapBytes - SPARED_BYTES) / 8));
     }
 
     /** What one read has of it. For one thread. */

@@ -22,9 +22,8 @@ public final class WatchService {
         /** Leaves room for other requests among the 65,536 that a node may have under way. */
         private static final int MOST_WATCHES = 50_000;
 
-        /** Returns the limits for the heap of this process. */
-        public static Limits of(Duration progressInterval) {
-            long heap = Runtime.getRuntime().maxMemory();
+        /** Returns the limits for a node with this heap. */
+        public static Limits of(long heap, Duration progressInterval) {
             return new Limits(
                     (int) Math.min(MOST_WATCHES, heap / 6_000), Math.min(256 << 20, heap / 32), progressInterval);
         }

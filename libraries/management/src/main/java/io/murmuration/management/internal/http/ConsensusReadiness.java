@@ -45,10 +45,11 @@ final class ConsensusReadiness {
             String why = lost.isEmpty() ? store.waiting() : lost;
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
         }
-        if (advertised()
-                        .filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT)
-                        .isPresent()
-                && !store.waiting().isEmpty()) {
+        Optional<NodeAdvertisement> unfit = advertised().filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT);
+        if (unfit.isPresent() && !unfit.get().isTransient()) {
+            return Optional.empty(); // a learner that the store has outgrown is a client
+        }
+        if (unfit.isPresent() && !store.waiting().isEmpty()) {
             return Optional.of(store.waiting());
         }
         if (isTransientClient() && store.waiting().isEmpty()) {

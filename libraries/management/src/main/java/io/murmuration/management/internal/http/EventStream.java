@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class EventStream implements ManagedNode.Listener {
 
     static final int MAX_WAITING = 1_000;
-    /** Limit for the values in the queue. One event is always accepted. */
-    private static final long MAX_BYTES =
-            Math.max(1 << 20, Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64));
 
     /** How long an event waits for memory before the client is disconnected. */
     private static final long MEMORY_MILLIS = 5_000;
@@ -50,7 +47,7 @@ final class EventStream implements ManagedNode.Listener {
     private BooleanSupplier admitted = () -> true;
 
     EventStream(Duration heartbeat) {
-        this(heartbeat, new RequestMemory());
+        this(heartbeat, RequestMemory.of(Runtime.getRuntime().maxMemory()));
     }
 
     /** @param memory accounts for events while they are written */
@@ -168,7 +165,7 @@ final class EventStream implements ManagedNode.Listener {
     }
 
     private void put(Object what, long size) {
-        if (bytes.addAndGet(size) > MAX_BYTES + size) {
+        if (bytes.addAndGet(size) > memory.streamBytes() + size) {
             behind = true;
         }
         put(what);

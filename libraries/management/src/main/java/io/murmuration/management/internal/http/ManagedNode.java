@@ -53,6 +53,11 @@ public interface ManagedNode {
     /** Leaves the cluster. A node of the command line also ends its process. Returns at once. */
     void leave();
 
+    /** Returns the heap that the node may take. */
+    default long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
     /** Returns the node's metrics. */
     CompletionStage<List<Metric>> metrics();
 

@@ -30,7 +30,7 @@ final class RequestDispatcher {
     private final StoreRequests store;
     private final Routes routes;
     private final LocalRights admission;
-    private final RequestMemory memory = new RequestMemory();
+    private final RequestMemory memory;
     private final RequestThreads threads;
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
@@ -40,6 +40,7 @@ final class RequestDispatcher {
     RequestDispatcher(ManagedNode node, ManagementApi.Settings settings, RequestThreads threads) {
         this.threads = threads;
         this.node = node;
+        this.memory = RequestMemory.of(node.heapBytes());
         this.settings = settings;
         this.logins = new Logins(node, System::nanoTime);
         this.store = new StoreRequests(node, memory, threads);

@@ -14,14 +14,20 @@ final class RequestMemory {
 
     private static final int UNIT_BYTES = 1 << 10;
     private static final long MIN_BYTES = 8 << 20;
+    private static final long MOST_BYTES = 128 << 20;
     private static final int PART = 5;
 
     private final int units;
     private final Semaphore free;
 
-    /** Uses a fifth of the heap, at least 8 MiB. */
-    RequestMemory() {
-        this(Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / PART));
+    /** Returns a fifth of the node's heap, from 8 to 128 MiB. */
+    static RequestMemory of(long heapBytes) {
+        return new RequestMemory(Math.max(MIN_BYTES, Math.min(MOST_BYTES, heapBytes / PART)));
+    }
+
+    /** Returns the limit of the values that wait in one stream of events. */
+    long streamBytes() {
+        return Math.max(1 << 20, (long) units * UNIT_BYTES / 12);
     }
 
     RequestMemory(long bytes) {

@@ -35,6 +35,7 @@ final class ClusterNode implements ManagedNode {
     private final boolean endsProcess;
     private final Runnable stop;
     private volatile String notReady = JOINING;
+    private volatile String stopped = "";
     private volatile String unreachable = "";
 
     /**
@@ -55,6 +56,16 @@ final class ClusterNode implements ManagedNode {
         this.store = consensus.map(ConsensusObserver::store);
         this.endsProcess = endsProcess;
         this.stop = stop;
+    }
+
+    /** Sets why consensus has stopped on this node; empty if it runs. */
+    void stopped(String why) {
+        stopped = why;
+    }
+
+    @Override
+    public long heapBytes() {
+        return metrics.heapBytes();
     }
 
     /** Marks the node as ready for requests, unless {@link #notReady} was called before. */
@@ -147,6 +158,9 @@ final class ClusterNode implements ManagedNode {
 
     @Override
     public Optional<String> notReady() {
+        if (!stopped.isEmpty()) {
+            return Optional.of(stopped);
+        }
         if (!notReady.isEmpty()) {
             return Optional.of(notReady);
         } else if (!unreachable.isEmpty()) {

@@ -6,6 +6,7 @@ import io.murmuration.consensus.CoordinationStats.Commands;
 import io.murmuration.consensus.CoordinationStats.Replica;
 import io.murmuration.consensus.CoordinationStats.Worker;
 import io.murmuration.consensus.api.Histogram;
+import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.management.internal.http.Metric.Kind;
 import io.murmuration.management.internal.http.Metric.Sample;
@@ -100,6 +101,32 @@ final class ConsensusMetrics {
                 "Time of the last snapshot; 0 if there was none since the start",
                 replicas,
                 replica -> replica.log().snapshot().getEpochSecond()));
+        addDisks(
+                to,
+                replicas.stream()
+                        .filter(replica -> !replica.usage().disk().equals(DiskSpace.UNLIMITED))
+                        .toList());
+    }
+
+    private static void addDisks(List<Metric> to, List<Replica> onDisk) {
+        to.add(ofGroups(
+                Kind.GAUGE,
+                "murmuration_log_disk_free_bytes",
+                "Free space on the disk of the log",
+                onDisk,
+                replica -> replica.usage().disk().freeBytes()));
+        to.add(ofGroups(
+                Kind.GAUGE,
+                "murmuration_log_disk_used_bytes",
+                "Size of the log's segments and snapshots",
+                onDisk,
+                replica -> replica.usage().disk().takenBytes()));
+        to.add(ofGroups(
+                Kind.GAUGE,
+                "murmuration_log_next_snapshot_bytes",
+                "Disk space that the next snapshot takes at most",
+                onDisk,
+                replica -> replica.usage().snapshotBytes()));
     }
 
     private static void addCommands(List<Metric> to, List<Commands> commands) {

@@ -67,7 +67,8 @@ final class ConsensusObserver implements AutoCloseable {
     /**
      * Starts to observe.
      *
-     * @param stopped called with the reason if consensus stops on this node
+     * @param stopped called with the reason if consensus stops on this node, and with an empty one
+     *     when it goes on
      * @param unreachable called with the reason while other nodes cannot reach this one, and with
      *     an empty text when they can
      */
@@ -123,12 +124,14 @@ final class ConsensusObserver implements AutoCloseable {
             reachability.quorum(event instanceof CoordinationEvent.QuorumRegained);
         } else if (event instanceof CoordinationEvent.Stopped end) {
             waiting = end.why();
-            reachability.stopped();
+            reachability.stopped(true);
             stopped.accept(end.why());
         } else if (event instanceof CoordinationEvent.Waiting reason) {
             waiting = reason.why();
         } else if (event instanceof CoordinationEvent.Joined) {
             waiting = "";
+            reachability.stopped(false);
+            stopped.accept("");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.murmuration.management.internal.node;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Recording;
@@ -40,6 +41,10 @@ public final class MetricSource {
         this.coordination = coordination;
         this.keys = keys;
         this.work = coordination.map(WorkMetrics::new);
+    }
+
+    long heapBytes() {
+        return HeapShares.of(system.settings().config()).bytes();
     }
 
     /**

@@ -92,7 +92,7 @@ public final class NodeEndpoint implements AutoCloseable {
 
     private void begin() {
         if (consensus != null) {
-            consensus.observe(node::notReady, node::unreachable);
+            consensus.observe(node::stopped, node::unreachable);
         }
         shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "murmuration-not-ready", () -> {
             node.notReady("the node is leaving");

@@ -78,9 +78,9 @@ final class Reachability {
         quorum = now;
     }
 
-    /** The replica has stopped. */
-    void stopped() {
-        stopped = true;
+    /** The replica has stopped, or goes on. */
+    void stopped(boolean now) {
+        stopped = now;
     }
 
     /** Returns whether a missing answer says nothing about the address. */
