@@ -54,6 +54,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +98,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     /** The space on the disk is measured after this time. */
     private static final long LOOK_NANOS = 1_000_000_000;
+
+    /** A start says that it loads a snapshot of more than this size. */
+    private static final long LOGGED_BYTES = 32 << 20;
 
     /** Packets for this group from one connection. */
     record Arrived(long connection, List<Packet> packets) implements Command {}
@@ -266,6 +270,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             replica = factory.make(log, this);
             observer = new ReplicaObserver(replica, log);
             long seed = runtime.seeds().getAsLong();
+            logLoading();
             replica.start(seed, runtime.nowNanos());
             Recording recording = Recording.of(context.getSystem());
             recorder = recording.isEnabled() ? RaftRecorder.of(settings, replica, recording::folder) : null;
@@ -278,6 +283,18 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             timers.startTimerAtFixedRate(Wake.TICK, Duration.ofNanos(settings.tickNanos()));
         }
         wantTurn();
+    }
+
+    private void logLoading() {
+        SnapshotMeta newest = log.snapshot();
+        long bytes = newest == null ? 0 : snapshotBytes(newest);
+        if (bytes > LOGGED_BYTES) {
+            LOG.info(
+                    "loading a snapshot: group={} bytes={} entriesAfter={}",
+                    settings.group(),
+                    bytes,
+                    log.lastIndex() - Objects.requireNonNull(newest).index());
+        }
     }
 
     /** Sends the next tick; returns false if the actor has ended. */
@@ -570,6 +587,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     }
 
     private Behavior<Command> onPostStop() {
+        // The node may go on without this replica, and its connections then stay open.
+        replica.close("its node has stopped it");
         stopped = true;
         ended = true;
         if (recorder != null) {

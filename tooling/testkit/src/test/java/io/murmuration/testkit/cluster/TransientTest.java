@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.ReplicatedGroup;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.membership.member.Address;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -107,6 +111,25 @@ class TransientTest {
                         .filteredOn(each -> platform.voters().contains(each.name()))
                         .hasSize(1);
             }
+        }
+    }
+
+    @Test
+    void aWatchGoesOnWhenItsInstanceGivesItsReplicaUp() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> first = platform.start(5, "murmuration.membership.tags.zone = a");
+            platform.pass(A_WHILE);
+            List<WatchEvent> events = new CopyOnWriteArrayList<>();
+            first.forEach(
+                    each -> each.coordination.kv().watch(WatchSpec.of(KeyRange.single(Bytes.of("key"))), events::add));
+            platform.start(2, "murmuration.membership.tags.zone = b");
+            platform.await("one has given up", () -> !platform.holders().containsAll(first));
+            platform.pass(A_WHILE);
+
+            put(platform, "seen");
+            platform.pass(Duration.ofSeconds(1));
+
+            assertThat(events).filteredOn(WatchEvent.Changed.class::isInstance).hasSize(5);
         }
     }
 
