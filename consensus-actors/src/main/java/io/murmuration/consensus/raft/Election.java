@@ -21,6 +21,8 @@ final class Election {
     /** Limit of the entries that are read at a time in search of a configuration change. */
     private static final long PAGE_BYTES = 1 << 20;
 
+    private static final int PAGES = 4;
+
     private final Replica replica;
     private final Replication replication;
 
@@ -33,6 +35,9 @@ final class Election {
      * The last leader, if its process has probably ended, until another leader is heard; 0 = none.
      */
     private long hintedLeader;
+
+    /** No committed entry up to this index is a configuration change that has to be applied. */
+    private long searchedIndex;
 
     private int hintTicksLeft;
     private int hintCampaignsLeft;
@@ -160,10 +165,14 @@ final class Election {
         }
     }
 
+    /** Returns true also while a long log has not been searched to its end. */
     private boolean hasUnappliedChange() {
-        long from = replica.log.applied() + 1;
+        long from = Math.max(replica.log.applied(), searchedIndex) + 1;
         long to = replica.log.committed() + 1;
-        while (from < to) {
+        for (int pages = 0; from < to; pages++) {
+            if (pages == PAGES) {
+                return true;
+            }
             List<Entry> page = replica.log.slice(from, to, PAGE_BYTES);
             if (page.isEmpty()) {
                 return false;
@@ -174,6 +183,7 @@ final class Election {
                 }
             }
             from += page.size();
+            searchedIndex = from - 1;
         }
         return false;
     }
