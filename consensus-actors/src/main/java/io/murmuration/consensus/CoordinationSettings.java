@@ -188,7 +188,7 @@ public record CoordinationSettings(
             // Requests in progress must fit into a small heap, beside the stored data.
 
             RaftSettings.Flow flow = new RaftSettings.Flow(
-                    256 << 10, 2 << 20, heap.part(32, 2, 16), heap.part(16, 4, 64), 256, heap.part(32, 2, 16));
+                    256 << 10, 2 << 20, heap.part(32, 2, 4), heap.part(16, 4, 64), 256, heap.part(32, 2, 16));
             return RaftSettings.of(replica)
                     .withElections(elections)
                     .withReads(reads)
@@ -293,7 +293,7 @@ public record CoordinationSettings(
 
     @InternalApi
     public LogSettings log() {
-        return LogSettings.DEFAULT.withSegmentBytes((int) raft.segmentBytes()).withCacheBytes(heap().part(128, 1, 16));
+        return LogSettings.DEFAULT.withSegmentBytes((int) raft.segmentBytes()).withCacheBytes(heap().part(128, 1, 2));
     }
 
     /** Returns the goal of the autopilot. */

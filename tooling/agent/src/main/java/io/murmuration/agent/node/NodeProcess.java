@@ -102,6 +102,7 @@ public final class NodeProcess {
         Config config = etcd == null ? options.config() : options.config(etcd.settings(), etcd.defaults());
         refuseEtcdSettings(config, etcd != null);
         Http http = given == null ? Http.of(config) : given;
+        HeapTrimmer.startIfWanted();
         NodeProcess process = new NodeProcess(config);
         @Nullable NodeEndpoint endpoint = null;
         try {
