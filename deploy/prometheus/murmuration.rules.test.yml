@@ -219,6 +219,35 @@ tests:
               summary: The store of bad is 90% full
               description: "When it is full, puts are refused: delete keys, or raise the quota."
 
+  # Small keys take more memory than their size says.
+  - interval: 1m
+    input_series:
+      - {series: 'murmuration_store_live_bytes{job="small",instance="a"}', values: '45x20'}
+      - {series: 'murmuration_store_quota_bytes{job="small",instance="a"}', values: '106x20'}
+      - {series: 'murmuration_store_used_bytes{job="small",instance="a"}', values: '75x20'}
+      - {series: 'murmuration_store_limit_bytes{job="small",instance="a"}', values: '100x20'}
+      - {series: 'murmuration_store_used_bytes{job="fast",instance="a"}', values: '0+4x20'}
+      - {series: 'murmuration_store_limit_bytes{job="fast",instance="a"}', values: '100x20'}
+      - {series: 'murmuration_store_used_bytes{job="good",instance="a"}', values: '50x20'}
+      - {series: 'murmuration_store_limit_bytes{job="good",instance="a"}', values: '100x20'}
+      - {series: 'murmuration_store_used_bytes{job="good",instance="new"}', values: '0x6 50x13'}
+      - {series: 'murmuration_store_limit_bytes{job="good",instance="new"}', values: '100x20'}
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: MurmurationStoreFills
+        exp_alerts:
+          - exp_labels: {job: small, instance: a, severity: warning}
+            exp_annotations:
+              summary: The store of small is 75% full
+              description: "When it is full, puts are refused: delete keys, or raise the quota."
+      - eval_time: 9m
+        alertname: MurmurationStoreFillsFast
+        exp_alerts:
+          - exp_labels: {job: fast, severity: warning}
+            exp_annotations:
+              summary: The store of fast is 36% full, and grows fast
+              description: At the rate of the last five minutes, it is full within an hour.
+
   - interval: 1m
     input_series:
       - {series: 'murmuration_log_disk_free_bytes{job="bad",instance="a"}', values: '1073741824x20'}

@@ -98,12 +98,27 @@ groups:
           description: "One write to the log in a hundred takes more than half a second."
 
       - alert: MurmurationStoreFills
-        expr: murmuration_store_live_bytes / murmuration_store_quota_bytes > 0.8
-        for: 10m
+        # The second line is for nodes of earlier releases.
+        expr: |
+          murmuration_store_used_bytes / (murmuration_store_limit_bytes > 0) > 0.7
+          or murmuration_store_live_bytes / murmuration_store_quota_bytes > 0.8
+        for: 1m
         labels: {severity: warning}
         annotations:
           summary: "The store of {{ $labels.job }} is {{ $value | humanizePercentage }} full"
           description: "When it is full, puts are refused: delete keys, or raise the quota."
+
+      - alert: MurmurationStoreFillsFast
+        # The largest replica counts: one that loads its data grows fast, too.
+        expr: |
+          max by (job) (murmuration_store_used_bytes / (murmuration_store_limit_bytes > 0)) > 0.25
+          and predict_linear(
+            max by (job) (murmuration_store_used_bytes / (murmuration_store_limit_bytes > 0))[5m:15s], 3600) > 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The store of {{ $labels.job }} is {{ $value | humanizePercentage }} full, and grows fast"
+          description: "At the rate of the last five minutes, it is full within an hour."
 
       - alert: MurmurationReplicaLags
         expr: murmuration_group_lag_entries > 10000

@@ -55,14 +55,14 @@ public final class Queue {
     /** Time in which an item that is ready certainly arrives. */
     private static final Duration MIN_WAIT = Duration.ofMillis(200);
 
-    private record Limits(int capacity, int prefetch, int deliveries, Duration claim) {}
+    private record Limits(int capacity, long bytes, int prefetch, int deliveries, Duration claim) {}
 
     private final RecipeClient client;
     private final String name;
     private final Limits limits;
 
     Queue(RecipeClient client, String name) {
-        this(client, name, new Limits(CAPACITY, PREFETCH, DELIVERIES, CLAIM));
+        this(client, name, new Limits(CAPACITY, Long.MAX_VALUE, PREFETCH, DELIVERIES, CLAIM));
         QueueValidation.checkName(name);
     }
 
@@ -77,7 +77,25 @@ public final class Queue {
      * 1,000,000 by default, at most 100,000,000. The quota of the store limits it too.
      */
     public Queue withCapacity(int items) {
-        return new Queue(client, name, new Limits(items, limits.prefetch, limits.deliveries, limits.claim));
+        return new Queue(
+                client, name, new Limits(items, limits.bytes, limits.prefetch, limits.deliveries, limits.claim));
+    }
+
+    /**
+     * Returns this queue with a limit of bytes, above which it refuses to take more, so that its
+     * backlog cannot fill the store. Each item, in any state, counts its content and 256 bytes.
+     * There is no such limit by default. With one, {@link #put} fails until all nodes run this
+     * release.
+     *
+     * @throws IllegalArgumentException if it is not positive
+     */
+    public Queue withCapacityBytes(long bytes) {
+        if (bytes < 1) {
+            throw new IllegalArgumentException(
+                    "a queue cannot have a capacity of " + bytes + " bytes: choose 1 or more");
+        }
+        return new Queue(
+                client, name, new Limits(limits.capacity, bytes, limits.prefetch, limits.deliveries, limits.claim));
     }
 
     /**
@@ -86,7 +104,8 @@ public final class Queue {
      * consumer has one item for each thread, and more only while its tasks are short.
      */
     public Queue withPrefetch(int items) {
-        return new Queue(client, name, new Limits(limits.capacity, items, limits.deliveries, limits.claim));
+        return new Queue(
+                client, name, new Limits(limits.capacity, limits.bytes, items, limits.deliveries, limits.claim));
     }
 
     /**
@@ -94,7 +113,7 @@ public final class Queue {
      * consumer has acknowledged it: 1 to 10,000, 5 by default.
      */
     public Queue withDeliveries(int most) {
-        return new Queue(client, name, new Limits(limits.capacity, limits.prefetch, most, limits.claim));
+        return new Queue(client, name, new Limits(limits.capacity, limits.bytes, limits.prefetch, most, limits.claim));
     }
 
     /**
@@ -104,7 +123,8 @@ public final class Queue {
      * while the item waits in this process.
      */
     public Queue withClaim(Duration time) {
-        return new Queue(client, name, new Limits(limits.capacity, limits.prefetch, limits.deliveries, time));
+        return new Queue(
+                client, name, new Limits(limits.capacity, limits.bytes, limits.prefetch, limits.deliveries, time));
     }
 
     public String name() {
@@ -128,7 +148,8 @@ public final class Queue {
      *     queue or the store is full
      */
     public CompletionStage<Long> put(QueueItem... items) {
-        return run(new QueueCommand.Put(name, limits.capacity, List.of(items))).thenApply(Answer::number);
+        return run(new QueueCommand.Put(name, limits.capacity, limits.bytes, List.of(items)))
+                .thenApply(Answer::number);
     }
 
     private CompletionStage<Answer> run(QueueCommand command) {

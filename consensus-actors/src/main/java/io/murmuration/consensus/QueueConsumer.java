@@ -41,6 +41,9 @@ public final class QueueConsumer implements AutoCloseable {
     /** The one before, whose tasks may still run. Used on the client's thread only. */
     private @Nullable ConsumerCall former;
 
+    /** Why it could not register, as last logged. Used on the client's thread only. */
+    private @Nullable Reason logged;
+
     private volatile boolean closed;
     private volatile @Nullable CoordinationException problem;
 
@@ -96,7 +99,10 @@ public final class QueueConsumer implements AutoCloseable {
             ended.complete(null);
             return;
         }
-        LOG.info("queue consumer registers again: queue={} why={}", queue.name(), why.getMessage());
+        if (why.reason() != logged) {
+            logged = why.reason();
+            LOG.info("queue consumer registers again: queue={} why={}", queue.name(), why.getMessage());
+        }
         client.timing().again(PAUSE, this::begin);
     }
 
@@ -106,6 +112,7 @@ public final class QueueConsumer implements AutoCloseable {
         @Override
         public void registered() {
             problem = null;
+            logged = null;
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.KeyStore;
+import io.murmuration.consensus.machine.Reserve;
 
 /** Executes a {@link BarrierCommand} in the store. */
 public record BarrierStoreCommand(BarrierCommand command, int sizeBytes, KeyStore keys) implements StoreCommand {
@@ -38,7 +39,13 @@ public record BarrierStoreCommand(BarrierCommand command, int sizeBytes, KeyStor
 
     @Override
     public Growth growth(boolean overfull) {
-        return Growth.of(Growth.ofKey(2L * sizeBytes, 0, true));
+        long key = Growth.ofKey(2L * sizeBytes, 0, true);
+        if (command instanceof BarrierCommand.Count) {
+            return keys.get(LatchState.key(command.name())) == null ? Growth.of(key, Reserve.BARRIERS) : Growth.NONE;
+        } else if (command instanceof BarrierCommand.Promise) {
+            return Growth.of(2 * key, Reserve.BARRIERS);
+        }
+        return command instanceof BarrierCommand.Arrive ? Growth.of(key, Reserve.BARRIERS) : Growth.NONE;
     }
 
     @Override

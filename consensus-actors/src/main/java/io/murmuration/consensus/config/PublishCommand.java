@@ -12,6 +12,7 @@ import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.KeyStore;
+import io.murmuration.consensus.machine.Reserve;
 import java.time.Instant;
 
 /** Publishes configuration: makes the changes that {@link ConfigPublisher} computes. */
@@ -40,7 +41,7 @@ public record PublishCommand(Publication publication, KeyStore keys) implements 
             return Growth.NONE; // a full store accepts it too
         }
         Room room = room(planned);
-        return Growth.of(room.keys * Growth.OVERHEAD_BYTES + room.bytes);
+        return Growth.of(room.keys * Growth.OVERHEAD_BYTES + room.bytes, Reserve.CONFIGURATION);
     }
 
     @Override

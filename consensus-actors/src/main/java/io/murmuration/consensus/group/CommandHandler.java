@@ -176,7 +176,7 @@ final class CommandHandler {
 
     /** Returns whether commands wait that can be proposed now. */
     boolean hasWork() {
-        return queue.count() > 0 && context.proposes() && proposals.count() < Proposals.MOST;
+        return queue.count() > 0 && context.proposes() && proposals.count() < Proposals.MOST - 1;
     }
 
     /** Proposes the commands of this turn as one batch. Called after all inputs of the turn. */
@@ -184,11 +184,13 @@ final class CommandHandler {
         if (!hasWork()) {
             return;
         }
-        int most = refuseAboveQuota(Math.min(queue.count(), Proposals.MOST - proposals.count()));
+        // The quota may add one proposal.
+        int most = refuseAboveQuota(Math.min(queue.count(), Proposals.MOST - 1 - proposals.count()));
         for (int i = 0; i < most; i++) {
             payloads.add(encode(queue.request(i)));
         }
         int taken = propose(most);
+        quota.afterBatch();
         payloads.clear();
         queue.remove(0, taken);
         queuedBytes = 0;
@@ -208,13 +210,15 @@ final class CommandHandler {
             Request request = queue.request(i);
             long growth = quota.growth(innerOf(request), pending);
             if (growth < 0) {
-                context.respond(queue.origin(i), quota.refusal(growth).of(request.id(), quota.takenBytes()));
+                context.respond(
+                        queue.origin(i), quota.refusal(growth, innerOf(request)).of(request.id(), quota.takenBytes()));
                 continue;
             }
             pending += growth;
             queue.copy(i, left++, growth);
         }
         queue.remove(left, most);
+        quota.beforeBatch(this, pending);
         return left;
     }
 

@@ -24,6 +24,9 @@ public sealed interface GroupEvent {
     /** A leader with a majority responds again. */
     record QuorumRegained(long lostNanos) implements GroupEvent {}
 
+    /** Reported by a leader: the state has reached most of the size at which it refuses data. */
+    record StateFills(long takenBytes, long limitBytes) implements GroupEvent {}
+
     /** The configuration or an address has changed. */
     record Reconfigured(Configuration configuration, List<ReplicaAddress> addresses) implements GroupEvent {}
 

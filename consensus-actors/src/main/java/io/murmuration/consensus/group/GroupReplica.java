@@ -659,7 +659,8 @@ public final class GroupReplica {
                 watches.behind(),
                 requestDispatcher.quota.takenBytes() + requestDispatcher.quota.keptBytes(),
                 context.disk,
-                snapshots.nextBytes());
+                snapshots.nextBytes(),
+                requestDispatcher.quota.limitBytes());
     }
 
     /** Stores the latest report of the autopilot on this node. */

@@ -15,6 +15,7 @@ import io.murmuration.consensus.raft.DiskSpace;
  *     writes
  * @param disk the space on the disk of the log
  * @param snapshotBytes what the next snapshot takes of it at most
+ * @param limitBytes of {@code takenBytes}, above which it refuses ordinary data; 0 = no limit
  */
 public record GroupUsage(
         long storedBytes,
@@ -24,10 +25,11 @@ public record GroupUsage(
         int watchesBehind,
         long takenBytes,
         DiskSpace disk,
-        long snapshotBytes) {
+        long snapshotBytes,
+        long limitBytes) {
 
     public GroupUsage(long storedBytes, long quotaBytes, int sessions, int leases, int watchesBehind, long takenBytes) {
-        this(storedBytes, quotaBytes, sessions, leases, watchesBehind, takenBytes, DiskSpace.UNLIMITED, 0);
+        this(storedBytes, quotaBytes, sessions, leases, watchesBehind, takenBytes, DiskSpace.UNLIMITED, 0, quotaBytes);
     }
 
     public GroupUsage(long storedBytes, long quotaBytes, int sessions, int leases, int watchesBehind) {

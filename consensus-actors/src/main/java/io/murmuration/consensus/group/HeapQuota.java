@@ -7,16 +7,21 @@ import io.murmuration.consensus.exchange.Request.Command;
 import io.murmuration.consensus.exchange.Request.OpenSession;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
+import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
  * Limits the state to what fits the smallest heap among the voters. The leader rejects a request
  * that would make the state too large before it is logged. Every replica applies what is logged,
  * whatever its heap.
+ *
+ * <p>Ordinary data ends a margin below the limit. What keeps a cluster working, or frees space,
+ * goes on in a {@link Reserve}.
  *
  * <p>Voters report in their heartbeat replies how much state their heap holds. Voters of older
  * releases report nothing and set no limit. No limit is raised until every voter has replied to
@@ -30,17 +35,24 @@ final class HeapQuota {
     /** The answer to the request does not fit, because too many answers are not acknowledged. */
     static final long NONE_FOR_ANSWER = -2;
 
+    /** The request frees space, unless one that is not applied yet deletes the same keys. */
+    static final long NONE_YET = -3;
+
+    private static final List<Reserve> RESERVES = List.of(Reserve.values());
+
     /** The heap used by one session, in the table and in the leader's timers. */
     private static final long SESSION_BYTES = 512;
 
-    /** Locks and sessions may use one part in {@value} of the limit, however full the rest is. */
-    private static final int LOCK_PART = 5;
-
     /**
      * The kept answers of sessions may use one part in {@value} of the limit on top of a full
-     * state.
+     * state and its reserves.
      */
     private static final int ANSWER_PART = 5;
+
+    /** The leader warns above this part of the limit, and again after it was below the next one. */
+    private static final int WARNING_PERCENT = 70;
+
+    private static final int CALM_PERCENT = 60;
 
     private static final Refusal ANSWERS_FULL = Refusal.notDone(
             Reason.OVERLOADED,
@@ -56,6 +68,11 @@ final class HeapQuota {
     private boolean isOfDisk;
     private boolean isSure;
     private long fitIndex;
+    private boolean hasWarned;
+    private PendingReserves reserves = new PendingReserves();
+
+    /** Whether a request of the batch that is being proposed was admitted to a reserve. */
+    private boolean usesReserve;
 
     HeapQuota(ReplicaContext context) {
         this.context = context;
@@ -103,10 +120,44 @@ final class HeapQuota {
      */
     void tick(CommandHandler commands) {
         look();
-        if (context.state.index() < fitIndex) {
-            return;
+        warnIfFilling();
+        if (context.state.index() >= fitIndex) {
+            reserves.applied(context.state.index());
+            fit(commands, reserves.bytes());
         }
-        byte[] command = footprint().fit(heldBytes, isSure);
+    }
+
+    private void warnIfFilling() {
+        long limit = limitBytes();
+        long taken = takenBytes() + keptBytes();
+        if (limit == 0 || taken < limit / 100 * CALM_PERCENT) {
+            hasWarned = false;
+        } else if (!hasWarned && taken > limit / 100 * WARNING_PERCENT) {
+            hasWarned = true;
+            context.effects.publish(new GroupEvent.StateFills(taken, limit));
+        }
+    }
+
+    /**
+     * Raises the limits of the state machine ahead of a batch that uses reserves, so that replicas
+     * do not reject what the leader has admitted.
+     *
+     * @param pending growth by the batch, and by all proposals before it
+     */
+    void beforeBatch(CommandHandler commands, long pending) {
+        if (usesReserve) {
+            usesReserve = false;
+            fit(commands, pending);
+        }
+    }
+
+    /** The requests that were admitted have been proposed. */
+    void afterBatch() {
+        reserves.logged(context.raft().lastIndex());
+    }
+
+    private void fit(CommandHandler commands, long pending) {
+        byte[] command = footprint().fit(heldBytes, isSure, pending);
         if (command != null && commands.propose(commands.dated(Envelope.COMMAND, command), Proposals.NO_CLIENT, 0)) {
             fitIndex = context.raft().lastIndex();
         }
@@ -114,26 +165,31 @@ final class HeapQuota {
 
     /**
      * Returns the maximum number of bytes by which a request makes the state and the kept answers
-     * grow; {@link #NONE} or {@link #NONE_FOR_ANSWER} if they do not fit.
+     * grow; a negative number for {@link #refusal} if they do not fit.
      *
      * @param pending growth by requests that are proposed and not applied yet
      */
     long growth(Request request, long pending) {
-        long growth = 0;
-        long answer = 0;
-        boolean forLocks = true;
-        if (request instanceof OpenSession open) {
-            growth = sessions().isOpen(open.session()) ? 0 : SESSION_BYTES;
-        } else if (request instanceof Command command && !isRepeated(command)) {
-            Growth most = footprint().growth(ByteBuffer.wrap(command.command()), isOverfull());
-            growth = most.bytes();
-            forLocks = most.forLocks();
-            answer = command.session() == 0 ? 0 : most.answerBytes();
+        Growth most = growthOf(request);
+        long answer = request instanceof Command command && command.session() != 0 ? most.answerBytes() : 0;
+        reserves.applied(context.state.index());
+        if (most.bytes() > 0 && !hasRoom(most, pending)) {
+            return most.reserve() == Reserve.EXCHANGE ? NONE_YET : NONE;
+        } else if (answer > 0 && !hasRoomForAnswer(pending + most.bytes() + answer)) {
+            return NONE_FOR_ANSWER;
+        } else if (most.bytes() > 0 && most.reserve() != Reserve.NONE) {
+            reserves.admit(most.reserve(), most.bytes());
         }
-        if (growth > 0 && !hasRoom(growth, pending, forLocks)) {
-            return NONE;
+        return most.bytes() + answer;
+    }
+
+    private Growth growthOf(Request request) {
+        if (request instanceof OpenSession open && !sessions().isOpen(open.session())) {
+            return Growth.of(SESSION_BYTES, open.lease() ? Reserve.LEASES : Reserve.SESSIONS);
         }
-        return answer == 0 || hasRoomForAnswer(pending + growth + answer) ? growth + answer : NONE_FOR_ANSWER;
+        return request instanceof Command command && !isRepeated(command)
+                ? footprint().growth(ByteBuffer.wrap(command.command()), isOverfull())
+                : Growth.NONE;
     }
 
     /**
@@ -141,12 +197,16 @@ final class HeapQuota {
      * A former value that is still in use then leaves no room for a new one.
      */
     private boolean isOverfull() {
-        return footprint().takenBytes() - heldBytes / LOCK_PART > heldBytes;
+        long beyond = footprint().takenBytes() - heldBytes;
+        return beyond > 0 && beyond - coveredBytes() > heldBytes / ANSWER_PART;
     }
 
     private boolean hasRoomForAnswer(long more) {
-        return heldBytes == Long.MAX_VALUE
-                || footprint().takenBytes() + keptBytes() + more <= heldBytes + heldBytes / ANSWER_PART;
+        if (heldBytes == Long.MAX_VALUE) {
+            return true;
+        }
+        long beyond = footprint().takenBytes() + keptBytes() + more - heldBytes - heldBytes / ANSWER_PART;
+        return beyond <= 0 || beyond <= coveredBytes();
     }
 
     /** Returns the heap used by sessions, including answers that clients have not acknowledged. */
@@ -163,43 +223,120 @@ final class HeapQuota {
                 && sessions().peek(command.session(), command.sequence()) != SessionTable.Lookup.NEW;
     }
 
-    private boolean hasRoom(long growth, long pending, boolean forLocks) {
+    private boolean hasRoom(Growth growth, long pending) {
         if (fitIndex == 0) {
             look(); // before the first tick of this leader
         }
-        long sessionBytes = sessions().size() * SESSION_BYTES;
-        long state = footprint().takenBytes() + pending + growth;
-        if (forLocks) {
-            return state + keptBytes() <= heldBytes
-                    || footprint().lockBytes() + sessionBytes + growth <= heldBytes / LOCK_PART;
+        long state = footprint().takenBytes() + pending + growth.bytes();
+        if (isWithin(state, Reserve.NONE)) {
+            return true;
         }
-        long stored = Math.max(state, context.state.machine().storedBytes() + pending + growth);
-        return state + keptBytes() <= withoutMargin(heldBytes)
-                && stored <= withoutMargin(footprint().quotaBytes(heldBytes));
+        boolean fits = growth.reserve() != Reserve.NONE && hasReserve(growth.reserve(), growth.bytes(), state);
+        usesReserve |= fits;
+        return fits;
     }
 
-    private static long withoutMargin(long bytes) {
-        return bytes - bytes / HeapEstimate.MARGIN_PART;
+    /** @param state its size with this growth and all that is pending */
+    private boolean hasReserve(Reserve reserve, long growth, long state) {
+        long uncovered = state - coveredBytes();
+        return switch (reserve) {
+            // Only the heap limits these four, whatever quota is configured.
+            case LOCKS -> state + keptBytes() <= heldBytes || hasOwnRoom(reserve, growth);
+            case ELECTIONS, SESSIONS, LEASES -> uncovered + keptBytes() <= heldBytes || hasOwnRoom(reserve, growth);
+            // Its deletions are known only for the state that is applied.
+            case EXCHANGE -> isWithin(uncovered, reserve) || reserves.bytesOf(reserve) == 0;
+            // A key that loses its lease leaves the reserve, and stays in the state.
+            case LEASED_KEYS -> isWithin(uncovered, reserve) || (!isOverfull() && hasOwnRoom(reserve, growth));
+            default -> isWithin(uncovered, reserve) || hasOwnRoom(reserve, growth);
+        };
+    }
+
+    /** Says whether a state of this size leaves that part of the margin which is for others. */
+    private boolean isWithin(long state, Reserve reserve) {
+        return state + keptBytes() <= limit(heldBytes, reserve)
+                && state + beyondHeapBytes() <= limit(footprint().quotaBytes(heldBytes), reserve);
+    }
+
+    /** Returns by how much the quota counts more than the state takes in the heap. */
+    private long beyondHeapBytes() {
+        return takenBytes() - footprint().takenBytes();
+    }
+
+    private static long limit(long bytes, Reserve reserve) {
+        long margin = bytes / HeapEstimate.MARGIN_PART;
+        return bytes - margin + reserve.sharedBytes(margin);
+    }
+
+    private boolean hasOwnRoom(Reserve reserve, long growth) {
+        return usedBytes(reserve) + growth <= ownBytes(reserve);
+    }
+
+    /** Returns how much of the state is in the own rooms of the reserves, or soon will be. */
+    private long coveredBytes() {
+        long bytes = 0;
+        for (Reserve reserve : RESERVES) {
+            // Sessions are not part of the state machine.
+            if (reserve != Reserve.SESSIONS && reserve != Reserve.LEASES) {
+                bytes += Math.min(usedBytes(reserve), ownBytes(reserve));
+            }
+        }
+        return bytes;
+    }
+
+    private long usedBytes(Reserve reserve) {
+        long applied = switch (reserve) {
+            case SESSIONS -> (sessions().size() - sessions().leases()) * SESSION_BYTES;
+            case LEASES -> sessions().leases() * SESSION_BYTES;
+            default -> footprint().reservedBytes(reserve);
+        };
+        return applied + reserves.bytesOf(reserve);
+    }
+
+    private long ownBytes(Reserve reserve) {
+        return reserve.ownBytes(heldBytes, footprint().quotaBytes(heldBytes));
+    }
+
+    /**
+     * Returns the size of the state and the sessions above which ordinary data is refused; 0 = no
+     * limit. Only a leader knows the heaps of all voters: others go by the replicated quota.
+     */
+    long limitBytes() {
+        long own = context.settings.heap().stateBytes();
+        long held = own > 0 ? Math.min(own, heldBytes) : heldBytes;
+        long quota = footprint().quotaBytes(held);
+        long replicated = context.state.machine().quotaBytes();
+        if (!context.proposes() && replicated > 0) {
+            quota = Math.min(quota, replicated);
+        }
+        return quota == Long.MAX_VALUE
+                ? 0
+                : Math.min(limit(held, Reserve.NONE) + beyondHeapBytes(), limit(quota, Reserve.NONE) + keptBytes());
     }
 
     /**
      * Returns the refusal of a request that does not fit.
      *
-     * @param why {@link #NONE} or {@link #NONE_FOR_ANSWER}
+     * @param why what {@link #growth} has returned for it
      */
-    Refusal refusal(long why) {
-        return why == NONE ? full() : ANSWERS_FULL;
+    Refusal refusal(long why, Request request) {
+        if (why != NONE) {
+            return why == NONE_YET ? Refusal.OVERLOADED : ANSWERS_FULL;
+        }
+        Reserve reserve = growthOf(request).reserve();
+        return full(
+                reserve == Reserve.NONE
+                        ? "the rest is reserved for locks, jobs and consumers"
+                        : "the reserve for " + reserve.label() + " is too small for this");
     }
 
-    private Refusal full() {
+    private Refusal full(String reserved) {
         long taken = takenBytes();
         long quota = footprint().quotaBytes(heldBytes);
         if (quota < heldBytes) {
             return Refusal.notDone(
                     Reason.QUOTA,
-                    "the store is full: it uses " + taken + " of the " + quota
-                            + " bytes of its quota, and the rest is reserved"
-                            + " for locks: " + footprint().remedy() + ", or raise the quota (store.quota)");
+                    "the store is full: it uses " + taken + " of the " + quota + " bytes of its quota, and " + reserved
+                            + ": " + footprint().remedy() + ", or raise the quota (store.quota)");
         }
         ReplicaAddress address = context.state.address(smallest);
         String node = address == null ? "a voter" : "node " + address.node();
@@ -215,7 +352,7 @@ final class HeapQuota {
                 Reason.QUOTA,
                 "the store is full: it uses " + taken + " of the " + quota
                         + " bytes that fit the smallest heap among the" + " voters, that of " + node
-                        + ", and the rest is reserved for locks; the history is already"
+                        + ", and " + reserved + "; the history is already"
                         + " compacted: " + footprint().remedy()
                         + ", or start that node with a larger heap (-Xmx)");
     }
@@ -228,8 +365,10 @@ final class HeapQuota {
     /** This replica is no longer the leader. */
     void lostLeadership() {
         fitIndex = 0;
+        heldBytes = Long.MAX_VALUE;
         reported.clear();
         disks.forget();
+        reserves = new PendingReserves();
     }
 
     private HeapEstimate footprint() {

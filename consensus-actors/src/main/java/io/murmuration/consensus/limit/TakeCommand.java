@@ -10,6 +10,7 @@ import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
 
 /** Applies a {@link Take}. */
 public final class TakeCommand implements StoreCommand {
@@ -37,7 +38,9 @@ public final class TakeCommand implements StoreCommand {
     @Override
     public Growth growth(boolean overfull) {
         // Its place among those that are due takes as much as that of a key in its session.
-        return buckets.has(key) ? Growth.NONE : Growth.of(Growth.ofKey(key.size(), TokenBucket.BYTES, true));
+        return buckets.has(key)
+                ? Growth.NONE
+                : Growth.of(Growth.ofKey(key.size(), TokenBucket.BYTES, true), Reserve.LIMITS);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.lock;
 
 import io.murmuration.consensus.api.Acquire;
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.RequiredRights;
@@ -8,6 +9,7 @@ import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
 
 /** Acquires a lock or a leadership, or joins its queue. */
 public record AcquireCommand(Acquire request, int sizeBytes, LockTable locks) implements StoreCommand {
@@ -37,7 +39,9 @@ public record AcquireCommand(Acquire request, int sizeBytes, LockTable locks) im
     @Override
     public Growth growth(boolean overfull) {
         long each = Growth.ofKey(ENTRY_BYTES, sizeBytes, true) + REQUEST_BYTES;
-        return new Growth(request.names().size() * each, true, 0);
+        return Growth.of(
+                request.names().size() * each,
+                request.space() == LockSpace.ELECTIONS ? Reserve.ELECTIONS : Reserve.LOCKS);
     }
 
     @Override

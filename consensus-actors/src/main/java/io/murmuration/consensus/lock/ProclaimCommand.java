@@ -9,6 +9,7 @@ import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
 
 /** Changes the value of a candidate or leader. */
 public record ProclaimCommand(Proclaim request, int sizeBytes, LockTable locks) implements StoreCommand {
@@ -31,7 +32,7 @@ public record ProclaimCommand(Proclaim request, int sizeBytes, LockTable locks) 
 
     @Override
     public Growth growth(boolean overfull) {
-        return new Growth(sizeBytes, true, 0);
+        return Growth.of(sizeBytes, Reserve.ELECTIONS);
     }
 
     @Override

@@ -70,6 +70,9 @@ public final class FeatureLevel {
     /** A leader relieves replicas whose nodes advertise that they leave. */
     public static final int HANDOVER = 11;
 
+    /** A queue has a capacity in bytes. */
+    public static final int QUEUE_BYTES = 12;
+
     /** Keys and the history are counted by the heap that they take in this release. */
     public static final int PACKED_KEYS = 12;
 

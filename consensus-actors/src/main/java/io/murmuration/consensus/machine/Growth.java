@@ -4,13 +4,13 @@ package io.murmuration.consensus.machine;
  * The heap that a command takes at most.
  *
  * @param bytes by which the state grows; 0 = it does not grow
- * @param forLocks whether the command acquires a lock, which is allowed even if the state is full
+ * @param reserve that the command may use if the state is full
  * @param answerBytes that the response keeps in use: those of the values in it, except values that
  *     the command deletes
  */
-public record Growth(long bytes, boolean forLocks, long answerBytes) {
+public record Growth(long bytes, Reserve reserve, long answerBytes) {
 
-    public static final Growth NONE = new Growth(0, false, 0);
+    public static final Growth NONE = new Growth(0, Reserve.NONE, 0);
 
     /** Bytes of a key in addition to its name and value, as the quota of a store counts them. */
     public static final long OVERHEAD_BYTES = 128;
@@ -26,7 +26,11 @@ public record Growth(long bytes, boolean forLocks, long answerBytes) {
     }
 
     public static Growth of(long bytes) {
-        return new Growth(bytes, false, 0);
+        return of(bytes, Reserve.NONE);
+    }
+
+    public static Growth of(long bytes, Reserve reserve) {
+        return new Growth(bytes, reserve, 0);
     }
 
     /** Returns the heap that a new key takes. */

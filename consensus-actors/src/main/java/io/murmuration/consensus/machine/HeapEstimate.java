@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface HeapEstimate {
 
-    /** One part in {@value} of a quota is reserved for {@linkplain Growth#forLocks locks}. */
+    /** One part in {@value} of a quota is left to the {@linkplain Reserve reserves}. */
     int MARGIN_PART = 16;
 
     /** For a state machine that does not measure its state: every command fits. */
@@ -24,7 +24,7 @@ public interface HeapEstimate {
         }
 
         @Override
-        public long lockBytes() {
+        public long reservedBytes(Reserve reserve) {
             return 0;
         }
 
@@ -39,7 +39,7 @@ public interface HeapEstimate {
         }
 
         @Override
-        public byte @Nullable [] fit(long heldBytes, boolean isSure) {
+        public byte @Nullable [] fit(long heldBytes, boolean isSure, long pendingBytes) {
             return null;
         }
 
@@ -60,8 +60,8 @@ public interface HeapEstimate {
      */
     long takenBytes();
 
-    /** Returns how many of these bytes belong to {@linkplain Growth#forLocks locks}. */
-    long lockBytes();
+    /** Returns how many of these bytes belong to a reserve. */
+    long reservedBytes(Reserve reserve);
 
     /**
      * Returns the heap that a command takes at most.
@@ -88,8 +88,9 @@ public interface HeapEstimate {
      *
      * @param heldBytes how much state fits the smallest heap
      * @param isSure whether all voters have reported their heap; otherwise no limit is raised
+     * @param pendingBytes growth that is admitted and not applied yet, which the limits must allow
      */
-    byte @Nullable [] fit(long heldBytes, boolean isSure);
+    byte @Nullable [] fit(long heldBytes, boolean isSure, long pendingBytes);
 
     /** Returns the heap that the state and its history take. */
     default long heapBytes() {

@@ -57,6 +57,13 @@ public interface KeyStore {
     /** Returns the number of existing keys in a range, without visiting each. */
     long count(KeyRange range);
 
+    /**
+     * Returns the bytes of the items of a queue as its capacity counts them, without visiting each.
+     *
+     * @param queue the beginning of its keys
+     */
+    long queueBytes(Bytes queue);
+
     /** Sets a key. A key changes at most once in a revision. */
     void put(Bytes key, Bytes value, long session);
 

@@ -13,6 +13,7 @@ import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.KeyStore;
+import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.number.NumberChange.Operation;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,9 @@ public final class NumberCommand implements StoreCommand {
 
     @Override
     public Growth growth(boolean overfull) {
-        return deletes() || keys.get(key) != null ? Growth.NONE : Growth.of(Growth.ofKey(key.size(), DIGITS, false));
+        return deletes() || keys.get(key) != null
+                ? Growth.NONE
+                : Growth.of(Growth.ofKey(key.size(), DIGITS, false), Reserve.NUMBERS);
     }
 
     private boolean deletes() {

@@ -14,8 +14,18 @@ public sealed interface QueueCommand {
      * Adds items.
      *
      * @param capacity number of items in the queue above which the command is rejected
+     * @param capacityBytes the same in bytes; {@link Long#MAX_VALUE} = no limit. A limit needs
+     *     {@link FeatureLevel#QUEUE_BYTES}
      */
-    record Put(String queue, int capacity, List<QueueItem> items) implements QueueCommand {
+    record Put(String queue, int capacity, long capacityBytes, List<QueueItem> items) implements QueueCommand {
+
+        public Put(String queue, int capacity, List<QueueItem> items) {
+            this(queue, capacity, Long.MAX_VALUE, items);
+        }
+
+        boolean hasCapacityBytes() {
+            return capacityBytes != Long.MAX_VALUE;
+        }
 
         public Put {
             items = List.copyOf(items);

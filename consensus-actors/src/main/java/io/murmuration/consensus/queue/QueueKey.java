@@ -50,13 +50,22 @@ public final class QueueKey {
     }
 
     /** Returns the beginning of all keys of the queue that a key belongs to. */
-    static Bytes queueOf(Bytes key) {
-        byte[] bytes = key.toArray();
+    public static Bytes queueOf(Bytes key) {
+        return Bytes.wrap(Arrays.copyOf(key.toArray(), markOf(key) + 1));
+    }
+
+    /** Says whether a key of a queue stores a consumer. */
+    public static boolean isConsumer(Bytes key) {
+        int letter = markOf(key) + 1;
+        return letter < key.size() && key.at(letter) == CONSUMER;
+    }
+
+    private static int markOf(Bytes key) {
         int mark = ALL.size();
-        while (bytes[mark] != MARK) {
+        while (mark < key.size() && key.at(mark) != MARK) {
             mark++;
         }
-        return Bytes.wrap(Arrays.copyOf(bytes, mark + 1));
+        return mark;
     }
 
     /** Returns the name of a queue from the beginning of its keys. */

@@ -35,6 +35,7 @@ public final class QueueMessages {
     private static final int MOVE = 5;
     private static final int MOVE_DEAD = 6;
     private static final int RESIZE = 7;
+    private static final int PUT_WITHIN_BYTES = 8;
 
     private static final List<Action> ACTIONS = List.of(Action.values());
     private static final List<ItemState> STATES = List.of(ItemState.values());
@@ -47,7 +48,7 @@ public final class QueueMessages {
         return StoreFormat.encode(COMMAND, out -> {
             out.key(Bytes.of(command.queue()));
             if (command instanceof QueueCommand.Put put) {
-                write(put, out.u1(PUT));
+                write(put, put.hasCapacityBytes() ? out.u1(PUT_WITHIN_BYTES).i8(put.capacityBytes()) : out.u1(PUT));
             } else if (command instanceof QueueCommand.Subscribe subscribe) {
                 out.u1(SUBSCRIBE)
                         .i8(subscribe.session())
@@ -97,7 +98,8 @@ public final class QueueMessages {
         String queue = in.name();
         int kind = in.u1();
         QueueCommand command = switch (kind) {
-            case PUT -> readPut(queue, in);
+            case PUT -> readPut(queue, Long.MAX_VALUE, in);
+            case PUT_WITHIN_BYTES -> readPut(queue, readCapacityBytes(in), in);
             case SUBSCRIBE -> new QueueCommand.Subscribe(queue, in.i8(), in.u2(), in.i8(), in.u2(), in.name());
             case SETTLE -> new QueueCommand.Settle(queue, in.i8(), in.i8(), readSettlements(in));
             case RESIZE -> new QueueCommand.Resize(queue, in.i8(), in.i8(), in.u2(), in.u2(), readSettlements(in));
@@ -112,14 +114,20 @@ public final class QueueMessages {
         return command;
     }
 
-    private static QueueCommand readPut(String queue, Input in) {
+    private static long readCapacityBytes(Input in) {
+        long bytes = in.i8();
+        Input.check(bytes != Long.MAX_VALUE, "a put with a capacity in bytes has none");
+        return bytes;
+    }
+
+    private static QueueCommand readPut(String queue, long capacityBytes, Input in) {
         int capacity = in.i4();
         List<QueueItem> items = in.list(in.u1(), each -> {
             int priority = each.u1();
             Duration delay = Duration.ofNanos(each.i8());
             return new QueueItem(each.value(), priority, delay);
         });
-        return new QueueCommand.Put(queue, capacity, items);
+        return new QueueCommand.Put(queue, capacity, capacityBytes, items);
     }
 
     private static List<Settlement> readSettlements(Input in) {

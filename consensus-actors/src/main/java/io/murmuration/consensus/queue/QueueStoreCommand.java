@@ -9,6 +9,7 @@ import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
 
 /** Executes a {@link QueueCommand} in the store. */
 public record QueueStoreCommand(QueueCommand command, QueueTable queues) implements StoreCommand {
@@ -21,6 +22,8 @@ public record QueueStoreCommand(QueueCommand command, QueueTable queues) impleme
     public int level() {
         if (command instanceof QueueCommand.MoveDead) {
             return FeatureLevel.DEAD_ITEMS;
+        } else if (command instanceof QueueCommand.Put put && put.hasCapacityBytes()) {
+            return FeatureLevel.QUEUE_BYTES;
         }
         return command instanceof QueueCommand.Resize ? FeatureLevel.BEGUN_ITEMS : FeatureLevel.RECIPES;
     }
@@ -46,9 +49,12 @@ public record QueueStoreCommand(QueueCommand command, QueueTable queues) impleme
             for (QueueItem item : put.items()) {
                 bytes += Growth.ofKey(keyBytes, 16 + item.content().size(), true);
             }
-            return Growth.of(bytes);
+            // These items are deleted soon, and the producer may be the consumer of a backlog.
+            return Growth.of(bytes, queues.keepsUp(put.queue()) ? Reserve.WORK : Reserve.NONE);
         }
-        return command instanceof QueueCommand.Subscribe ? Growth.of(Growth.ofKey(keyBytes, 512, true)) : Growth.NONE;
+        return command instanceof QueueCommand.Subscribe
+                ? Growth.of(Growth.ofKey(keyBytes, 512, true), Reserve.CONSUMERS)
+                : Growth.NONE;
     }
 
     @Override

@@ -43,6 +43,9 @@ public final class QueueTable {
     /** Maximum number of items that the consumers of one session may claim. */
     static final int CLAIMS_OF_SESSION = 40_000;
 
+    /** Bytes of items from which a queue has a backlog. */
+    private static final long BACKLOG_BYTES = 256 << 10;
+
     private final KeyStore store;
     private final TreeMap<Bytes, Consumers> queues = new TreeMap<>();
 
@@ -127,6 +130,7 @@ public final class QueueTable {
                             + " are allowed",
                     items);
         }
+        checkBytes(queue, put);
         long bytes = 0;
         for (QueueItem item : put.items()) {
             bytes +=
@@ -142,6 +146,33 @@ public final class QueueTable {
         }
         assign(queue, ready, at);
         return answer(first);
+    }
+
+    private void checkBytes(Bytes queue, QueueCommand.Put put) {
+        long has = store.queueBytes(queue);
+        long more = 0;
+        for (QueueItem item : put.items()) {
+            more += QueuedItem.countedBytes(item.content().size());
+        }
+        if (more > put.capacityBytes()) {
+            throw CoordinationException.refused(
+                    Reason.TOO_LARGE,
+                    "the items take " + more + " bytes, and all of queue '" + put.queue() + "' may take "
+                            + put.capacityBytes());
+        } else if (has + more > put.capacityBytes()) {
+            throw new CoordinationException(
+                    Outcome.NOT_DONE,
+                    Reason.QUOTA,
+                    "queue '" + put.queue() + "' is full: its items take " + has + " bytes, and " + put.capacityBytes()
+                            + " are allowed",
+                    has);
+        }
+    }
+
+    /** Says whether a queue has consumers, and no backlog to speak of. */
+    boolean keepsUp(String name) {
+        Bytes queue = QueueKey.queue(name);
+        return store.queueBytes(queue) < BACKLOG_BYTES && store.count(QueueKey.range(queue, QueueKey.CONSUMER)) > 0;
     }
 
     private Answer subscribe(Applied at, Bytes queue, QueueCommand.Subscribe request) {

@@ -86,6 +86,9 @@ public final class QueueValidation {
 
     private static void check(QueueCommand.Put put) {
         between(put.capacity(), 1, CAPACITY, "the capacity of a queue");
+        require(
+                put.capacityBytes() > 0,
+                "the capacity of a queue is " + put.capacityBytes() + " bytes: choose 1 or more");
         between(put.items().size(), 1, BATCH, "the number of items put at once");
         for (QueueItem item : put.items()) {
             between(item.priority(), 0, TOP_PRIORITY, "the priority of an item");

@@ -21,6 +21,19 @@ public record QueuedItem(long number, int priority, int deliveries, long dueNano
 
     private static final byte FORM = 1;
 
+    /** What an item counts towards a capacity in bytes besides its content. Replicas must agree. */
+    private static final long COUNTED_BYTES = 256;
+
+    /** Returns what an item with this content counts towards a capacity in bytes. */
+    static long countedBytes(int contentBytes) {
+        return COUNTED_BYTES + contentBytes;
+    }
+
+    /** Returns the same for the item in a value of this size. */
+    public static long countedBytesOfValue(int valueBytes) {
+        return countedBytes(valueBytes - HEADER_BYTES);
+    }
+
     /**
      * Decodes the key of an item.
      *

@@ -11,6 +11,7 @@ import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.rights.AccountChange.Refusal;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,8 @@ public final class AccountCommand implements StoreCommand {
     @Override
     public Growth growth(boolean overfull) {
         return switch (change.kind()) {
-            case ADD_USER, ADD_ROLE, GRANT_ROLE, GRANT_PERMISSION -> Growth.of(2 * Growth.ofKey(bytes, 0, false));
+            case ADD_USER, ADD_ROLE, GRANT_ROLE, GRANT_PERMISSION ->
+                Growth.of(2 * Growth.ofKey(bytes, 0, false), Reserve.ADMINISTRATION);
             default -> Growth.NONE;
         };
     }

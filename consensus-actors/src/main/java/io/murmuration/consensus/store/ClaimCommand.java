@@ -26,6 +26,6 @@ final class ClaimCommand extends TxnCommand {
 
     @Override
     public Growth growth(boolean overfull) {
-        return Growth.of(stateBytes(false));
+        return growth(false, 0);
     }
 }

@@ -40,6 +40,7 @@ final class KeySpace implements History {
     private final ChangeLog log = new ChangeLog(keys::get);
     private final TreeMap<Long, TreeSet<Bytes>> bound = new TreeMap<>();
     private final PageCounts pageCounts = new PageCounts();
+    private final KeyUsage usage = new KeyUsage();
     private Bounds bounds;
     private Numbering numbering = Numbering.BY_REVISION;
     private long revision;
@@ -47,7 +48,6 @@ final class KeySpace implements History {
     private boolean changing;
     private long liveBytes;
     private long counterBytes;
-    private long lockBytes;
     private long lockKeys;
     private long boundKeys;
     private long boundKeyBytes;
@@ -147,9 +147,8 @@ final class KeySpace implements History {
         return liveBytes() - liveKeys() * (Growth.OVERHEAD_BYTES - Version.HEAP_BYTES) + bindings;
     }
 
-    /** Returns the part of {@link #liveBytes} that locks and elections use. */
-    long lockBytes() {
-        return lockBytes;
+    KeyUsage usage() {
+        return usage;
     }
 
     /** Returns the number of keys of locks and elections. */
@@ -323,6 +322,7 @@ final class KeySpace implements History {
             unrevised.remove(key);
             liveBytes -= before.sizeBytes();
             frozenBytes += before.sizeBytes();
+            usage.count(key, before.valueBytes(), 0, -1);
             mix(key.fingerprint());
         }
     }
@@ -331,6 +331,7 @@ final class KeySpace implements History {
     void restoreUnrevised(KeyValue entry) {
         unrevised.put(entry.key(), Version.of(entry));
         liveBytes += Version.sizeBytes(entry);
+        usage.count(entry.key(), entry.value().size(), 0, 1);
     }
 
     /** Sets a key; returns the previous version. */
@@ -393,8 +394,8 @@ final class KeySpace implements History {
     private void count(Bytes key, Version version, int sign) {
         long bytes = sign * version.sizeBytes();
         liveBytes += bytes;
+        usage.count(key, version.valueBytes(), version.session, sign);
         if (LockKey.isOurs(key)) {
-            lockBytes += bytes;
             lockKeys += sign;
         }
     }

@@ -51,7 +51,7 @@ final class PutCommand implements StoreCommand {
         Version before = store.keys().get(key);
         return new Growth(
                 stateBytes(before, key, valueBytes, session, overfull),
-                false,
+                KeyUsage.reserveOf(key, valueBytes, session),
                 wantPrevious && before != null ? before.valueBytes() : 0);
     }
 

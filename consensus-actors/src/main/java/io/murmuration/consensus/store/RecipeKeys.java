@@ -49,6 +49,11 @@ record RecipeKeys(KeySpace keys, SessionView sessions) implements KeyStore {
     }
 
     @Override
+    public long queueBytes(Bytes queue) {
+        return keys.usage().queueBytes(queue);
+    }
+
+    @Override
     public void put(Bytes key, Bytes value, long session) {
         keys.put(key, value, session);
     }

@@ -46,7 +46,7 @@ final class RightsCommand extends TxnCommand {
 
     @Override
     public Growth growth(boolean overfull) {
-        return Growth.of(stateBytes(overfull));
+        return growth(overfull, 0);
     }
 
     @Override

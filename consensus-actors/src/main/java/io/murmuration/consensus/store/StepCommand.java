@@ -12,8 +12,12 @@ import io.murmuration.consensus.command.StoreQuery;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction of etcd's API. */
 record StepCommand(Step step, Store store) implements StoreCommand {
@@ -58,8 +62,44 @@ record StepCommand(Step step, Store store) implements StoreCommand {
     public Growth growth(boolean overfull) {
         return new Growth(
                 most(step, each -> stateBytes(each, overfull)),
-                false,
+                Objects.requireNonNullElse(reserveOf(List.of(step), overfull), Reserve.NONE),
                 Math.min(Limits.ANSWER_BYTES, most(step, this::answerBytes)));
+    }
+
+    /** Returns the reserve that these steps may use; null if they make nothing grow. */
+    private @Nullable Reserve reserveOf(List<Step> steps, boolean overfull) {
+        ToLongFunction<Step> bytes = each -> stateBytes(each, overfull);
+        long growth = sum(steps, bytes);
+        if (growth <= 0) {
+            return null;
+        }
+        List<Op> ops = new ArrayList<>();
+        List<Step> growing = new ArrayList<>();
+        for (Step each : steps) {
+            if (each instanceof Step.Delete delete) {
+                ops.add(delete.op());
+            } else if (most(each, bytes) > 0) {
+                growing.add(each);
+            }
+            addPuts(each, ops);
+        }
+        Reserve reserve = BranchReserve.of(ops, growth, store.keys());
+        if (reserve != Reserve.EXCHANGE && growing.size() == 1 && growing.get(0) instanceof Step.If choice) {
+            return BranchReserve.either(reserveOf(choice.then(), overfull), reserveOf(choice.otherwise(), overfull));
+        }
+        return reserve;
+    }
+
+    /** Adds the puts of all branches. */
+    private void addPuts(Step step, List<Op> ops) {
+        if (step instanceof Step.If choice) {
+            choice.then().forEach(each -> addPuts(each, ops));
+            choice.otherwise().forEach(each -> addPuts(each, ops));
+        } else if (step instanceof Step.Put put) {
+            Version before = put.keepsSession() ? store.keys().get(put.op().key()) : null;
+            Op.Put op = put.op();
+            ops.add(before == null ? op : new Op.Put(op.key(), op.value(), before.session, false));
+        }
     }
 
     /** Returns the largest sum of bytes for any outcome of the guards. */

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
+import io.murmuration.consensus.machine.Reserve;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +49,8 @@ final class StoreFootprint implements HeapEstimate {
     }
 
     @Override
-    public long lockBytes() {
-        KeySpace keys = store.keys();
-        return keys.lockBytes()
-                + keys.lockKeys() * (Growth.KEY_BYTES + Growth.BOUND_BYTES + AcquireCommand.REQUEST_BYTES);
+    public long reservedBytes(Reserve reserve) {
+        return store.keys().usage().bytesOf(reserve);
     }
 
     @Override
@@ -80,17 +79,17 @@ final class StoreFootprint implements HeapEstimate {
 
     /**
      * Replicas also check the quota when they apply a command. The quota stays above the live data,
-     * so that commands the leader has logged are not rejected. Locks, or a start with a smaller
+     * so that commands the leader has logged are not rejected. Reserves, or a start with a smaller
      * heap, can bring the live data above the configured quota.
      */
     @Override
-    public byte @Nullable [] fit(long heldBytes, boolean isSure) {
+    public byte @Nullable [] fit(long heldBytes, boolean isSure, long pendingBytes) {
         if (wished == null) {
             return null;
         }
         Bounds now = store.keys().bounds();
         long quota = quotaBytes(heldBytes);
-        long live = store.keys().liveBytes();
+        long live = store.keys().liveBytes() + pendingBytes;
         long history = Math.min(wished.historyBytes(), historyBytes(heldBytes, now.historyBytes()));
         if (!isSure) {
             quota = Math.min(quota, now.quotaBytes());

@@ -14,7 +14,10 @@ import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
+import io.murmuration.consensus.queue.QueueKey;
 import java.util.List;
+import java.util.Objects;
 
 /** A transaction. Those on reserved keys have numbers of their own, and some of them subclasses. */
 class TxnCommand implements StoreCommand {
@@ -97,11 +100,29 @@ class TxnCommand implements StoreCommand {
     @Override
     public Growth growth(boolean overfull) {
         long answerBytes = Math.max(answerBytes(txn.then()), answerBytes(txn.otherwise()));
-        return new Growth(stateBytes(overfull), false, Math.min(Limits.ANSWER_BYTES, answerBytes));
+        return growth(overfull, Math.min(Limits.ANSWER_BYTES, answerBytes));
     }
 
-    final long stateBytes(boolean overfull) {
-        return Math.max(stateBytes(txn.then(), overfull), stateBytes(txn.otherwise(), overfull));
+    final Growth growth(boolean overfull, long answerBytes) {
+        long thenBytes = stateBytes(txn.then(), overfull);
+        long otherwiseBytes = stateBytes(txn.otherwise(), overfull);
+        Reserve then = BranchReserve.of(txn.then(), thenBytes, store.keys());
+        Reserve reserve = BranchReserve.either(
+                then == Reserve.NONE && isGuardedByItem() ? Reserve.WORK : then,
+                BranchReserve.of(txn.otherwise(), otherwiseBytes, store.keys()));
+        return new Growth(
+                Math.max(thenBytes, otherwiseBytes), Objects.requireNonNullElse(reserve, Reserve.NONE), answerBytes);
+    }
+
+    /** Says whether a consumer sends it for an item that it has claimed. */
+    private boolean isGuardedByItem() {
+        for (Compare guard : txn.guards()) {
+            Bytes key = guard.range().from();
+            if (QueueKey.isOurs(key) && guard.equals(Compare.present(key))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private long stateBytes(List<Op> ops, boolean overfull) {

@@ -22,6 +22,7 @@ public record TopicKeys(String topic) {
     /** The prefix of all topics. */
     public static final String ROOT = "murmuration/topics/";
 
+    private static final Bytes ROOT_BYTES = Bytes.of(ROOT);
     private static final int NAME_BYTES = 256;
     private static final int DIGITS = 10;
 
@@ -56,6 +57,18 @@ public record TopicKeys(String topic) {
     public Bytes subscriber(String name) {
         checkName(name, "subscriber");
         return key("p/" + name);
+    }
+
+    /** Says whether a key has the position of a subscriber, or the retention, of any topic. */
+    public static boolean isPositionOrRetention(Bytes key) {
+        if (key.startsWith(ROOT_BYTES)) {
+            for (int i = ROOT_BYTES.size(); i + 1 < key.size(); i++) {
+                if (key.at(i) == '#') {
+                    return key.at(i + 1) == 'p' || key.at(i + 1) == 'r';
+                }
+            }
+        }
+        return false;
     }
 
     private Bytes key(String rest) {

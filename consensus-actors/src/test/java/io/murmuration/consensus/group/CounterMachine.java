@@ -7,6 +7,7 @@ import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
 import io.murmuration.consensus.machine.IncrementalTask;
 import io.murmuration.consensus.machine.MachineErrorException;
+import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.machine.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -242,7 +243,7 @@ final class CounterMachine implements StateMachine {
         }
 
         @Override
-        public long lockBytes() {
+        public long reservedBytes(Reserve reserve) {
             return 0;
         }
 
@@ -250,7 +251,7 @@ final class CounterMachine implements StateMachine {
         public Growth growth(ByteBuffer command, boolean overfull) {
             isOverfull = overfull;
             long number = command.getLong(command.position());
-            return new Growth(number, number == LOCK, answerBytes);
+            return new Growth(number, number == LOCK ? Reserve.LOCKS : Reserve.NONE, answerBytes);
         }
 
         @Override
@@ -264,7 +265,7 @@ final class CounterMachine implements StateMachine {
         }
 
         @Override
-        public byte @Nullable [] fit(long held, boolean sure) {
+        public byte @Nullable [] fit(long held, boolean sure, long pending) {
             heldBytes = held;
             isSure = sure;
             return null;

@@ -150,6 +150,37 @@ class HeapQuotaTest {
     }
 
     @Test
+    void aFloodOfLocksThatAreNotAppliedYetEndsWithTheirReserve() {
+        Cluster cluster = cluster(1_000);
+        Node only = leaderThatHeardAll(cluster);
+        cluster.add(only, 500);
+        cluster.add(only, 430);
+        for (int i = 0; i < 100; i++) {
+            only.ask(cluster.command(0, 0, CounterMachine.LOCK));
+        }
+
+        cluster.settle();
+
+        assertThat(only.machine.sum()).isBetween(1_120L, 1_130L);
+    }
+
+    @Test
+    void theLimitThatIsReportedIsTheOneAtWhichTheLeaderRefuses() {
+        Cluster cluster = cluster(1_000_000, 1_000_000, 1_000_000);
+        cluster.follower().restartWith(new GroupSettings.Heap(100_000, 100, 1 << 20));
+        Node leader = leaderThatHeardAll(cluster);
+
+        cluster.add(leader, 50_000);
+        GroupUsage usage = leader.replica.usage();
+        cluster.add(leader, usage.limitBytes() - usage.takenBytes());
+        cluster.ticks(5);
+
+        assertThat(leader.machine.sum()).isEqualTo(93_750);
+        assertFull(cluster.add(leader, 1));
+        assertThat(leader.events).containsOnlyOnce(new GroupEvent.StateFills(93_750, 93_750));
+    }
+
+    @Test
     void aRetryOfWhatWasDoneIsAnsweredThoughThereIsNoRoomForItAgain() {
         Cluster cluster = cluster(100_000);
         Node only = leaderThatHeardAll(cluster);

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.lock.LockMessages;
 import io.murmuration.consensus.machine.HeapEstimate;
+import io.murmuration.consensus.machine.Reserve;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -69,6 +72,52 @@ class StoreFootprintTest {
     }
 
     @Test
+    void aTransactionFreesSpaceOnlyByWhatItReallyDeletes() {
+        Stores.apply(store, Stores.put("a", 1_000));
+        Stores.apply(store, StoreCodec.encodeClaim(Bytes.of("name"), Bytes.wrap(new byte[5_000])));
+        Op all = new Op.Delete(KeyRange.ALL, false);
+
+        assertThat(reserve(Txn.of(Stores.delete("a"), Stores.put("b", 1_000)))).isEqualTo(Reserve.EXCHANGE);
+        assertThat(reserve(Txn.of(Stores.delete("a"), Stores.put("b", 1_001)))).isEqualTo(Reserve.NONE);
+        assertThat(reserve(Txn.of(Stores.delete("none"), Stores.put("b", 1)))).isEqualTo(Reserve.NONE);
+        assertThat(BranchReserve.of(List.of(all, all, Stores.put("b", 1_500)), 1_693, store.keys()))
+                .as("a key counts once, and a range deletes no reserved key")
+                .isEqualTo(Reserve.NONE);
+        assertThat(reserve(new Txn(
+                        List.of(Compare.present(Bytes.of("a"))),
+                        List.of(Stores.delete("a"), Stores.put("b", 1)),
+                        List.of(Stores.put("c", 1)))))
+                .as("the other branch grows")
+                .isEqualTo(Reserve.NONE);
+    }
+
+    @Test
+    void aReserveCountsTheKeysThatExist() {
+        Stores.apply(store, Stores.put("bucket4j/a", 100));
+        Stores.apply(store, Stores.put("bucket4j/a", 200));
+        assertThat(footprint.reservedBytes(Reserve.LIMITS)).isEqualTo(footprint.takenBytes());
+        assertThat(reserve(Txn.of(Stores.put("bucket4j/b", 1), Stores.put("data", 1))))
+                .isEqualTo(Reserve.NONE);
+
+        Stores.apply(store, Stores.delete("bucket4j/a"));
+        assertThat(footprint.reservedBytes(Reserve.LIMITS)).isZero();
+    }
+
+    @Test
+    void electionsHaveAReserveApartFromLocks() {
+        byte[] campaign = LockMessages.encode(Acquire.candidate("jobs/report", 0, Bytes.EMPTY, 1, Bytes.of("me")));
+        assertThat(footprint.growth(ByteBuffer.wrap(campaign), false).reserve()).isEqualTo(Reserve.ELECTIONS);
+
+        Stores.apply(store, campaign);
+
+        assertThat(footprint.reservedBytes(Reserve.ELECTIONS)).isEqualTo(footprint.takenBytes());
+    }
+
+    private Reserve reserve(Txn txn) {
+        return footprint.growth(ByteBuffer.wrap(StoreCodec.encode(txn)), false).reserve();
+    }
+
+    @Test
     void anOverfullStoreCountsANewValueInFull() {
         Stores.apply(store, Stores.put("a", 1_000));
 
@@ -110,7 +159,7 @@ class StoreFootprintTest {
     void theBoundsFollowTheSmallestHeap() {
         fit(10 * MIB, true);
         assertThat(bounds()).isEqualTo(new Bounds(10 * MIB, 10 * MIB));
-        assertThat(footprint.fit(10 * MIB, true)).isNull();
+        assertThat(footprint.fit(10 * MIB, true, 0)).isNull();
 
         fit(60 * MIB, false);
         assertThat(bounds()).as("not every voter has reported its heap").isEqualTo(new Bounds(10 * MIB, 10 * MIB));
@@ -125,7 +174,7 @@ class StoreFootprintTest {
         int entries = 0;
         for (int i = 0; i < 15; i++) {
             Stores.apply(store, Stores.put("" + i, 1_000_000));
-            entries += footprint.fit(16 * MIB, true) == null ? 0 : 1;
+            entries += footprint.fit(16 * MIB, true, 0) == null ? 0 : 1;
             fit(16 * MIB, true);
 
             long room = 16 * MIB - footprint.takenBytes();
@@ -135,7 +184,7 @@ class StoreFootprintTest {
         assertThat(entries).isLessThan(15);
 
         Stores.apply(store, Stores.delete("1"));
-        assertThat(footprint.fit(16 * MIB, true)).as("a small change").isNull();
+        assertThat(footprint.fit(16 * MIB, true, 0)).as("a small change").isNull();
     }
 
     @Test
@@ -151,7 +200,7 @@ class StoreFootprintTest {
         assertThat(bounds().historyBytes())
                 .as("there is little room for history")
                 .isEqualTo(MIB);
-        assertThat(footprint.fit(10 * MIB, true)).isNull();
+        assertThat(footprint.fit(10 * MIB, true, 0)).isNull();
     }
 
     private Bounds bounds() {
@@ -159,7 +208,7 @@ class StoreFootprintTest {
     }
 
     private void fit(long heldBytes, boolean isSure) {
-        byte @Nullable [] command = footprint.fit(heldBytes, isSure);
+        byte @Nullable [] command = footprint.fit(heldBytes, isSure, 0);
         if (command != null) {
             Stores.apply(store, command);
         }

@@ -373,6 +373,28 @@ class StoreQueueTest {
     }
 
     @Test
+    void aCapacityInBytesCountsItemsInEveryStateAlsoAfterARestore() {
+        QueueCommand bounded = new QueueCommand.Put("q", CAPACITY, 1_100, List.of(QueueItem.of("x".repeat(44))));
+        put("a".repeat(44), "b".repeat(44));
+        run(new QueueCommand.Put("q", CAPACITY, List.of(QueueItem.of("c").delayedBy(Duration.ofDays(1)))));
+        run(new QueueCommand.Put("q2", CAPACITY, List.of(QueueItem.of("of another queue"))));
+        subscribe(1, 1);
+        Store restored = Stores.fresh();
+        restored.restore(store.freeze());
+        store = restored;
+
+        assertThat(Stores.refused(() -> run(bounded)))
+                .hasMessage("queue 'q' is full: its items take 857 bytes, and 1100 are allowed")
+                .returns(Reason.QUOTA, refused -> refused.reason());
+        run(new QueueCommand.Move("q", ItemState.READY, false, 1));
+        run(bounded);
+        assertThat(Stores.refused(() -> run(new QueueCommand.Put("new", 9, 256, List.of(QueueItem.of("x"))))))
+                .returns(Reason.TOO_LARGE, refused -> refused.reason());
+        assertThat(store.levelOf(ByteBuffer.wrap(QueueMessages.encode(bounded))))
+                .isEqualTo(FeatureLevel.QUEUE_BYTES);
+    }
+
+    @Test
     void queuesAreCountedInTheOrderOfTheirNames() {
         put("a", "b", "c");
         run(new QueueCommand.Put("another", 9, List.of(QueueItem.of("later").delayedBy(Duration.ofSeconds(1)))));

@@ -173,7 +173,7 @@ class BucketsTest {
 
     @Test
     @MurmurationTest(nodes = 1, config = "murmuration.consensus.store.quota = 1 MiB")
-    void aFullStoreRefusesNewBucketsAndServesTheOthers(Cluster cluster) {
+    void aFullStoreServesOldBucketsAndNewOnesWhileTheReserveLasts(Cluster cluster) {
         List<AsyncBucketProxy> old = IntStream.range(0, 5)
                 .mapToObj(i -> bucket(at(cluster, cluster.leader()).build(), "old", HUNDRED))
                 .toList();
@@ -183,6 +183,14 @@ class BucketsTest {
             cluster.await(kv.put("filler-" + size, "x".repeat(size)).exceptionally(full -> 0L));
         }
 
+        assertThat(cluster.await(bucket(at(cluster, cluster.leader()).build(), "first", HUNDRED)
+                        .tryConsume(1)))
+                .isTrue();
+        for (int size = 1 << 19; size > 0; size /= 2) {
+            for (String name : List.of("bucket4j/a", "bucket4j/b")) {
+                cluster.await(kv.put(name + size, "x".repeat(size)).exceptionally(full -> 0L));
+            }
+        }
         assertFails(
                 cluster,
                 bucket(at(cluster, cluster.leader()).build(), "new", HUNDRED).tryConsume(1),

@@ -538,6 +538,8 @@ final class ReplicaHost {
             decommissionRequests.take(each.name, request);
         } else if (event instanceof GroupEvent.StatesDiffer differ) {
             LOG.error("replica states differ: group={} index={} reason={}", each.name, differ.index(), differ.what());
+        } else if (event instanceof GroupEvent.StateFills fills) {
+            LOG.warn("the store fills up: used={} limit={}", fills.takenBytes(), fills.limitBytes());
         }
         if (event instanceof GroupEvent.LeaderChanged changed) {
             each.leader = changed;

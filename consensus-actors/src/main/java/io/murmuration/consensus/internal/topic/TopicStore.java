@@ -12,6 +12,7 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.OpResult;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
@@ -19,11 +20,13 @@ import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.topic.Retention;
 import io.murmuration.consensus.topic.TopicKeys;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +34,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads and writes the keys of one topic. No request depends on an earlier one of another process,
  * so publishers never conflict.
+ *
+ * @param nextTrimNanos from when a full store makes it trim
  */
-public record TopicStore(Kv kv, TopicKeys keys) {
+public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
 
     /** Messages in one read. */
     static final int PAGE = 1_000;
@@ -41,6 +46,13 @@ public record TopicStore(Kv kv, TopicKeys keys) {
     private static final int DELETIONS = 5_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicStore.class);
+
+    /** Time between two trims for a full store: each reads the sizes of all messages. */
+    private static final long REFUSED_TRIM_NANOS = Duration.ofSeconds(1).toNanos();
+
+    public TopicStore(Kv kv, TopicKeys keys) {
+        this(kv, keys, new AtomicLong(kv.timing().nowNanos()));
+    }
 
     /**
      * Adds messages, and trims the topic if that is due. Returns the position of the last one,
@@ -53,7 +65,7 @@ public record TopicStore(Kv kv, TopicKeys keys) {
             ops.add(new Op.PutSequential(keys.sizes(), Bytes.of(Integer.toString(payload.size())), 0));
             ops.add(new Op.PutSequential(keys.messages(), payload, 0));
         }
-        return kv.commit(new Txn(List.of(), ops, List.of())).thenCompose(result -> {
+        return commitOrTrim(new Txn(List.of(), ops, List.of())).thenCompose(result -> {
             long last = TopicKeys.position(((OpResult.Put) result.results().get(ops.size() - 1)).key());
             return CompletableFuture.completedStage(
                             ((OpResult.Found) result.results().get(0)).entries())
@@ -68,6 +80,28 @@ public record TopicStore(Kv kv, TopicKeys keys) {
                         return last;
                     });
         });
+    }
+
+    /**
+     * Only publishers trim. If what is beyond the retention fills the store, the one that is
+     * refused must do so, or no other ever would. It stays refused: a later message of the same
+     * publisher may be stored first.
+     */
+    private CompletionStage<TxnResult> commitOrTrim(Txn messages) {
+        return kv.commit(messages).exceptionallyCompose(failure -> {
+            CompletionStage<Void> trimmed = GroupClient.reasonOf(failure).reason() == Reason.QUOTA && mayTrimNow()
+                    ? read(Op.Range.of(keys.retention()))
+                            .thenCompose(stored -> trim(retention(stored.entries()), stored.entries()))
+                    : CompletableFuture.completedStage(null);
+            return trimmed.exceptionally(also -> null) // the next refusal trims again
+                    .thenCompose(done -> CompletableFuture.failedStage(GroupClient.causeOf(failure)));
+        });
+    }
+
+    private boolean mayTrimNow() {
+        long now = kv.timing().nowNanos();
+        long next = nextTrimNanos.get();
+        return now - next >= 0 && nextTrimNanos.compareAndSet(next, now + REFUSED_TRIM_NANOS);
     }
 
     private CompletionStage<Void> trimIfDue(List<KeyValue> stored, List<Bytes> payloads, long last) {

@@ -11,6 +11,8 @@ import io.murmuration.consensus.ShardedWorker;
 import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.election.LeaderElector;
@@ -312,19 +314,23 @@ public final class Workers {
      */
     CompletionStage<String> claim(String name, String description) {
         CompletableFuture<String> conflict = new CompletableFuture<>();
-        claim(name, description, conflict);
+        claim(name, description, conflict, null);
         return conflict;
     }
 
-    private void claim(String name, String description, CompletableFuture<String> conflict) {
+    /** @param logged why the attempt before has failed */
+    private void claim(String name, String description, CompletableFuture<String> conflict, @Nullable Reason logged) {
         WorkerNames.claim(electionContext.store(), name, description).whenComplete((agreed, failure) -> {
             if (agreed != null) {
                 conflict.complete(WorkerNames.conflict(name, description, agreed));
             } else if (isStopping()) {
                 conflict.cancel(false);
             } else {
-                LOG.warn("worker not started yet, will retry: worker={} reason={}", name, String.valueOf(failure));
-                electionContext.store().timing().again(RETRY, () -> claim(name, description, conflict));
+                Reason why = GroupClient.reasonOf(failure).reason();
+                if (why != logged) {
+                    LOG.warn("worker not started yet, will retry: worker={} reason={}", name, String.valueOf(failure));
+                }
+                electionContext.store().timing().again(RETRY, () -> claim(name, description, conflict, why));
             }
         });
     }

@@ -115,11 +115,14 @@ export class Replicas {
     this.reload = reload;
     this.word = element('p');
     this.table = new Table('', 'Node', 'Role', 'State', '#Term', '#Entries behind', 'Address', '');
-    this.element = element('div', {}, element('h2', {}, 'Replicas of the store'), this.word, this.table.element);
+    this.size = element('p');
+    this.element = element('div', {},
+        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size);
   }
 
   async refresh({writes}) {
-    const group = await get('/raft');
+    const [group, {figures}] = await Promise.all([get('/raft'), get('/stats')]);
+    this.size.replaceChildren(fullness(figures.murmuration_store_used_bytes, figures.murmuration_store_limit_bytes));
     this.word.textContent = group.autopilot ? `${group.autopilot.word}. ${group.autopilot.last_step}` : '';
     this.table.show(group.leader ? `${group.leader} leads in term ${group.term}` : 'There is no leader',
         group.replicas.map((replica) => ({
@@ -131,6 +134,12 @@ export class Replicas {
                 () => change('POST', '/raft/transfer', {node: replica.replica}), this.reload) : ''],
         })));
   }
+}
+
+/** A node without a replica has no figures. */
+function fullness(used, limit) {
+  return limit ? state(used > 0.95 * limit ? 'bad' : used > 0.7 * limit ? 'warn' : 'quiet',
+      `The store is ${Math.round(100 * used / limit)} % full: ${bytes(used)} of ${bytes(limit)}`) : '';
 }
 
 const MOST_WAITS = 200;

@@ -103,14 +103,15 @@ class OwnGroupsTest {
         String small = "murmuration.consensus.store.quota = 1 MiB";
         try (Cluster cluster = Cluster.start(new ClusterSettings(1, 1, small))) {
             Node only = cluster.node(1);
-            fill(cluster, only.coordination().kv());
+            fill(cluster, only.coordination().kv(), "");
+            fill(cluster, only.coordination().kv(), "shedlock/"); // uses up the reserve of names
             ReplicatedGroup<String, String> group = only.coordination().run(Memo.REPLICATED);
             long before = lastIndex(cluster, only);
 
             cluster.time().advance(Duration.ofSeconds(10));
 
             assertThat(lastIndex(cluster, only) - before).isLessThanOrEqualTo(50L);
-            cluster.await(only.coordination().kv().delete("102400/0"));
+            cluster.await(only.coordination().kv().delete("shedlock/102400/0"));
             cluster.await("the group is started", () -> !voters(cluster, group).isEmpty());
             assertThat(cluster.await(group.apply("at last"))).isEqualTo("at last");
         }
@@ -120,12 +121,12 @@ class OwnGroupsTest {
         return cluster.await(node.coordination().admin().status()).lastIndex();
     }
 
-    private static void fill(Cluster cluster, Kv kv) {
+    private static void fill(Cluster cluster, Kv kv, String prefix) {
         for (int size : new int[] {102_400, 10_240, 1_024, 100, 0}) {
             boolean full = false;
             for (int number = 0; !full; number++) {
                 try {
-                    cluster.await(kv.put(Bytes.of(size + "/" + number), Bytes.copyOf(new byte[size])));
+                    cluster.await(kv.put(Bytes.of(prefix + size + "/" + number), Bytes.copyOf(new byte[size])));
                 } catch (CoordinationException refused) {
                     assertThat(refused.reason()).isEqualTo(Reason.QUOTA);
                     full = true;

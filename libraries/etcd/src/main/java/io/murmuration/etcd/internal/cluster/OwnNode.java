@@ -41,8 +41,10 @@ public final class OwnNode {
         /** Says whether a value of the largest size would be refused for lack of space. */
         boolean isFull(StoreStatus store) {
             long margin = store.quotaBytes() / HeapEstimate.MARGIN_PART;
-            long taken = replica == null ? store.liveBytes() : replica.usage().takenBytes();
-            return store.quotaBytes() - margin - taken < Math.min(LARGEST_VALUE_BYTES, margin);
+            long free = replica == null || replica.usage().limitBytes() == 0
+                    ? store.quotaBytes() - margin - store.liveBytes()
+                    : replica.usage().limitBytes() - replica.usage().takenBytes();
+            return free < Math.min(LARGEST_VALUE_BYTES, margin);
         }
     }
 

@@ -157,6 +157,14 @@ final class ConsensusMetrics {
                 "murmuration_store_quota_bytes",
                 "Size of keys above which puts are refused",
                 store.usage().quotaBytes()));
+        to.add(Metric.gauge(
+                "murmuration_store_used_bytes",
+                "Memory that keys and sessions take",
+                store.usage().takenBytes()));
+        to.add(Metric.gauge(
+                "murmuration_store_limit_bytes",
+                "Used memory above which the leader refuses new data",
+                store.usage().limitBytes()));
         to.add(new Metric(
                 "murmuration_sessions",
                 Kind.GAUGE,
