@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             SingletonCommand.class,
             ConfigWatchersCommand.class,
             MemoryCommand.class,
+            LargeCommand.class,
             SizeCommand.class,
             EmbeddingCommand.class,
             GossipCommand.class,

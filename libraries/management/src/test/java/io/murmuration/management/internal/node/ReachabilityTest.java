@@ -138,7 +138,7 @@ class ReachabilityTest {
     void theAddressIsNotBlamedWhenTheReplicaHasStopped() throws IOException {
         try (Socket refusing = refusing()) {
             assertThat(refusing.isBound()).isTrue();
-            reachability.stopped();
+            reachability.stopped(true);
 
             checkTwice();
 

@@ -194,7 +194,7 @@ public final class RecordFolder {
                     }
                     Path file = folderOf(core).resolve(name(core, part.number));
                     if (Files.notExists(file) && Files.notExists(kept(file))) {
-                        // It was moved or deleted, as by a recovery. The next part makes a new file.
+                        // It was moved, as by a recovery. The next part makes a new file.
                         failed.add(core);
                         dropped.incrementAndGet();
                     } else {
