@@ -5,15 +5,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,21 +37,8 @@ public final class RealDisk implements Disk {
     private static final Pattern OF_THE_SYSTEM = Pattern.compile("lost\\+found|\\.snapshot|\\.nfs[0-9a-f]+|\\.DS_Store"
             + "|(hs_err|replay)_pid\\d+\\.log|java_pid\\d+\\.hprof|core(\\.\\d+)?");
 
-    /**
-     * A system property for each directory that this process has locked, which all its class
-     * loaders see. A second attempt must fail before it opens the lock file, since closing that
-     * file would release the first lock.
-     */
-    private static final String LOCKED = "murmuration.locked.";
-
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
-    private static final int MAX_NOTE_BYTES = 256;
-
     private final Path directory;
-    private @Nullable FileChannel lockChannel;
-    private @Nullable Path lockFile;
-    private boolean noted;
-    private @Nullable Path lockKey;
+    private @Nullable LockFile lock;
 
     /** Uses an existing directory. */
     public RealDisk(Path directory) {
@@ -136,47 +118,16 @@ public final class RealDisk implements Disk {
 
     @Override
     public synchronized boolean lock(String name) throws IOException {
-        Path key = directory.toRealPath();
-        if (System.getProperties().putIfAbsent(LOCKED + key, "") != null) {
-            return false;
+        LockFile taken = LockFile.take(directory, name);
+        if (taken != null) {
+            lock = taken;
         }
-        lockKey = key;
-        lockChannel = FileChannel.open(
-                directory.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        lockFile = directory.resolve(name);
-        try {
-            FileLock lock = lockChannel.tryLock();
-            if (lock != null) {
-                return true;
-            }
-        } catch (OverlappingFileLockException e) {
-            // other code in this process has locked the file
-        }
-        close();
-        return false;
+        return taken != null;
     }
 
-    /**
-     * The lock file names its holder, itself and the boot of its machine. So the note is void in a
-     * copy, whose original may still be locked. Only Linux names its boots.
-     */
     @Override
     public synchronized long holdAs(long process) throws IOException {
-        if (lockChannel == null || lockFile == null || !Files.isReadable(BOOT_ID)) {
-            return 0;
-        }
-        Object fileKey =
-                Files.readAttributes(lockFile, BasicFileAttributes.class).fileKey();
-        String place = " " + fileKey + " " + Files.readAllLines(BOOT_ID).get(0);
-        ByteBuffer found = ByteBuffer.allocate(MAX_NOTE_BYTES);
-        int length = Math.max(0, lockChannel.read(found, 0));
-        String note = new String(found.array(), 0, length, StandardCharsets.US_ASCII);
-        noted = true;
-        lockChannel
-                .truncate(0)
-                .write(StandardCharsets.US_ASCII.encode(HexFormat.of().toHexDigits(process) + place), 0);
-        boolean same = fileKey != null && note.matches("[0-9a-f]{16}" + Pattern.quote(place));
-        return same ? HexFormat.fromHexDigitsToLong(note, 0, 16) : 0;
+        return lock == null ? 0 : lock.holdAs(process);
     }
 
     @Override
@@ -193,17 +144,10 @@ public final class RealDisk implements Disk {
 
     @Override
     public synchronized void close() throws IOException {
-        try (FileChannel locked = lockChannel) {
-            if (locked != null && noted && locked.isOpen()) {
-                locked.truncate(0);
-            }
-        } finally {
-            noted = false;
-            lockChannel = null;
-            if (lockKey != null) {
-                System.getProperties().remove(LOCKED + lockKey);
-            }
-            lockKey = null;
+        LockFile held = lock;
+        lock = null;
+        if (held != null) {
+            held.close();
         }
     }
 

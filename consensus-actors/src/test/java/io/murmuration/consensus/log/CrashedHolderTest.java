@@ -3,6 +3,7 @@ package io.murmuration.consensus.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,16 @@ class CrashedHolderTest {
 
         assertThat(crashedHolder(folder)).isEqualTo(-1);
         assertThat(crashedHolder(folder)).as("after an orderly end").isZero();
+    }
+
+    @Test
+    void theNoteOfAnEarlierReleaseIsReadAndOutlastsACommandThatTakesTheLock() throws IOException {
+        String note = new String(note(folder), StandardCharsets.US_ASCII);
+        Files.writeString(folder.resolve("lock"), note.substring(0, note.indexOf('\n')));
+
+        NodeDirectory.open(folder).close();
+
+        assertThat(crashedHolder(folder)).isEqualTo(-1);
     }
 
     @Test

@@ -1,0 +1,100 @@
+package io.murmuration.consensus.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@EnabledOnOs(OS.LINUX)
+class LockFileTest {
+
+    private static final String LOCK = "lock";
+
+    @TempDir
+    private Path folder;
+
+    /** Takes the lock, reads the file as an archive does, and waits until its input ends. */
+    static final class Holder {
+
+        private Holder() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Path directory = Path.of(arguments[0]);
+            try (RealDisk disk = new RealDisk(directory)) {
+                boolean locked = disk.lock(LOCK);
+                disk.holdAs(7);
+                Files.readAllBytes(directory.resolve(LOCK));
+                System.out.write(locked ? 1 : 0);
+                System.out.flush();
+                System.in.readAllBytes();
+            }
+        }
+    }
+
+    private static boolean isFree(Path directory) throws IOException {
+        try (RealDisk disk = new RealDisk(directory)) {
+            return disk.lock(LOCK);
+        }
+    }
+
+    @Test
+    @Tag("process")
+    void aProcessThatHasReadItsLockFileHoldsTheLockUntilItEnds() throws IOException, InterruptedException {
+        Path copy = Files.createDirectory(folder.resolve("copy"));
+        Process holder = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Holder.class.getName(),
+                        folder.toString())
+                .start();
+        try {
+            assertThat(holder.getInputStream().read()).isEqualTo(1);
+            Files.copy(folder.resolve(LOCK), copy.resolve(LOCK));
+
+            assertThat(isFree(folder)).isFalse();
+            assertThat(LogInspection.isInUse(new RealDisk(folder))).isTrue();
+            assertThat(isFree(copy)).as("a copy").isTrue();
+        } finally {
+            holder.destroyForcibly().waitFor();
+        }
+
+        try (RealDisk next = new RealDisk(folder)) {
+            assertThat(next.lock(LOCK)).isTrue();
+            assertThat(next.holdAs(8)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void aNoteWithThePidOfThisProcessOrADamagedOneRefusesNobody() throws IOException {
+        for (String note : new String[] {
+            "\npid " + ProcessHandle.current().pid() + "\n", "\npid 99999999999999999999\n", "x".repeat(1_000)
+        }) {
+            Files.writeString(folder.resolve(LOCK), note);
+
+            assertThat(isFree(folder)).as(note).isTrue();
+        }
+    }
+
+    @Test
+    void anInterruptedThreadTakesTheLockAndNotesItsPid() throws IOException {
+        try (RealDisk disk = new RealDisk(folder)) {
+            Thread.currentThread().interrupt();
+            try {
+                assertThat(disk.lock(LOCK)).isTrue();
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+
+            assertThat(folder.resolve(LOCK))
+                    .content()
+                    .contains("pid " + ProcessHandle.current().pid());
+        }
+    }
+}
