@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
             CoreCommand.class,
             LogCommand.class,
             StoreCommand.class,
+            RollingCommand.class,
             EtcdCommand.class,
             KubernetesCommand.class,
             LocksCommand.class,
