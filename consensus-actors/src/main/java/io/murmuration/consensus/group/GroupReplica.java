@@ -281,7 +281,14 @@ public final class GroupReplica {
     /** The peer's process has probably ended: its host refuses connections. */
     public void gone(long peer) {
         raft().reportUnreachable(peer);
-        raft().hint(peer);
+        if (failure == null && peer == raft().leader()) {
+            context.heldRedirects.ended(peer, raft().term());
+            try {
+                raft().hint(peer);
+            } catch (RuntimeException broken) {
+                failure = StopReason.ofCore(broken);
+            }
+        }
     }
 
     /** Membership has declared a process dead because its port refuses. */
@@ -428,6 +435,7 @@ public final class GroupReplica {
             // An entry of this leader's term is committed, so a majority responds.
             quorumAnswered();
         }
+        context.sendHeldRedirects();
         requestDispatcher.reads.answer();
         requestDispatcher.sessions.answerParked();
         requestDispatcher.leadershipTransfer.settle();
@@ -499,6 +507,7 @@ public final class GroupReplica {
             requestDispatcher.localReads.tick();
             snapshots.tick();
             comparison.tick();
+            context.heldRedirects.tick();
             if (context.isMachineAvailable()) {
                 watches.tick();
             }

@@ -25,6 +25,7 @@ final class ReplicaContext {
     final GroupSettings settings;
     final GroupState state;
     final GroupEffects effects;
+    final HeldRedirects heldRedirects = new HeldRedirects();
 
     /** As it was measured last. */
     DiskSpace disk = DiskSpace.UNLIMITED;
@@ -153,6 +154,8 @@ final class ReplicaContext {
     /** This replica stops. The reason becomes part of every rejection. */
     void stop(String why) {
         stoppedBecause = why.length() > MAX_REASON ? why.substring(0, MAX_REASON) + "..." : why;
+        heldRedirects.stop();
+        sendHeldRedirects();
     }
 
     /** Returns the rejection of a request that was not started before the stop. */
@@ -233,10 +236,20 @@ final class ReplicaContext {
      */
     void redirectToLeader(long origin, long id) {
         long leader = raft().leader();
+        if (heldRedirects.holds(origin, id, leader)) {
+            return;
+        }
         if (leader == raft().id()) {
             leader = raft().transferee();
         }
         ReplicaAddress address = state.address(leader);
         respond(origin, new Response.NotLeader(id, leader, address == null ? "" : address.endpoint()));
+    }
+
+    /** Sends the redirects that have waited for an election, if it has ended or takes too long. */
+    void sendHeldRedirects() {
+        for (HeldRedirects.Held held : heldRedirects.takeDue(raft().leader())) {
+            redirectToLeader(held.origin(), held.id());
+        }
     }
 }

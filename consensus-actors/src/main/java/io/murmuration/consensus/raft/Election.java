@@ -4,10 +4,15 @@ import io.murmuration.consensus.raft.Quorum.VoteResult;
 import io.murmuration.consensus.raft.RaftMessage.RequestVote;
 import io.murmuration.consensus.raft.RaftMessage.VoteReply;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Elections (Raft §5.2, §5.4.1), with a pre-vote before each campaign (thesis §9.6). Voters that
  * hear the leader ignore candidates (thesis §4.2.3).
+ *
+ * <p>Storing a vote may take longer than the election timeout. A replica that stores one neither
+ * campaigns nor answers pre-votes, so no further term begins before a majority has stored its votes.
+ * A candidate counts these also after its timeout.
  */
 final class Election {
 
@@ -45,6 +50,9 @@ final class Election {
     /** Whether a replica with a higher id campaigns early too: this one then lets it win. */
     private boolean letsOtherWin;
 
+    /** The last pre-vote that was ignored because of the leader, since the leader was last heard. */
+    private @Nullable RequestVote ignoredPreVote;
+
     /** Term and index of the last entry that a live replica is known to have; 0, 0 = unknown. */
     private long leastTerm;
 
@@ -55,6 +63,12 @@ final class Election {
      */
     private boolean transferDue;
 
+    /**
+     * The voters that have voted for this replica in its term; null unless it has been a candidate in
+     * this term, and only a pre-candidate since.
+     */
+    private @Nullable ReplicaSet electors;
+
     Election(Replica replica, Replication replication) {
         this.replica = replica;
         this.replication = replication;
@@ -63,10 +77,15 @@ final class Election {
     /** Resets what belongs to a single term or role. */
     void reset() {
         transferDue = false;
+        electors = null;
+        ignoredPreVote = null;
     }
 
     /** Handles a tick of a replica that is not the leader. */
     void tick() {
+        if (replica.isStoringVote()) {
+            return;
+        }
         replica.electionElapsed++;
         if (transferDue && !leaseGranted()) {
             transferDue = false;
@@ -83,7 +102,8 @@ final class Election {
             hintedLeader = Replica.NONE;
         }
         // The only replica of a group waits for no leader.
-        boolean due = replica.electionElapsed >= replica.randomizedElectionTicks || replica.tracker.size() == 1;
+        boolean alone = replica.tracker.size() == 1 && replica.role == Role.FOLLOWER;
+        boolean due = replica.electionElapsed >= replica.randomizedElectionTicks || alone;
         if (due && replica.settings.elections().priority() > 0 && replica.isPromotable()) {
             replica.electionElapsed = 0;
             campaign(Cause.TIME_OUT);
@@ -108,7 +128,22 @@ final class Election {
             hintedLeader = leader;
             hintCampaignsLeft = EARLY_CAMPAIGNS;
             drawHintTicks(0);
+            // Its sender had the hint sooner, and would ask again only after some ticks.
+            RequestVote early = ignoredPreVote;
+            ignoredPreVote = null;
+            if (early != null && !ignores(early)) {
+                onRequestVote(early);
+            } else if (goesFirst() && mayHeedHint() && !replica.isStoringVote()) {
+                drawHintTicks(1);
+                campaign(Cause.HINT);
+            }
         }
+    }
+
+    /** Returns whether this is the voter with the highest id but the leader: it waits for no tick. */
+    private boolean goesFirst() {
+        ReplicaSet others = replica.tracker.configuration().voters().without(hintedLeader);
+        return !others.isEmpty() && others.at(others.size() - 1) == replica.id();
     }
 
     private void drawHintTicks(int least) {
@@ -117,6 +152,7 @@ final class Election {
 
     /** Handles a message of the leader, which ends any hint against it. */
     void leaderHeard() {
+        ignoredPreVote = null;
         hintedLeader = Replica.NONE;
         replica.electionElapsed = 0;
     }
@@ -150,6 +186,9 @@ final class Election {
     private void askForVotes(boolean preVote, boolean transfer) {
         long id = replica.id();
         long term = preVote ? replica.term + 1 : replica.term;
+        if (!preVote) {
+            electors = ReplicaSet.EMPTY;
+        }
         // Only the durable part of the log. After a crash and restart in the same term, the log may
         // be shorter, and a vote that was granted for a longer one may still arrive.
         long lastIndex = replica.log.lastDurable();
@@ -194,11 +233,16 @@ final class Election {
 
     /**
      * Returns whether a vote request is ignored, because this replica hears the leader or has
-     * granted it a lease. A hint against the leader lifts the first reason, never the second.
+     * granted it a lease. A hint against the leader lifts the first reason, never the second. A
+     * pre-vote is also ignored while the election of this term waits for this replica's disk.
      */
     boolean ignores(RequestVote request) {
         if (leaseGranted()) {
             replica.counters.ignoredInLease++;
+            return true;
+        }
+        if (request.preVote() && replica.isStoringVote()) {
+            replica.counters.ignoredMessages++;
             return true;
         }
         boolean sticks = replica.settings.switches().checkQuorum()
@@ -206,6 +250,7 @@ final class Election {
                 && replica.electionElapsed < replica.settings.elections().electionTicks()
                 && replica.leader != hintedLeader;
         if (request.term() > replica.term && sticks && !request.transfer()) {
+            ignoredPreVote = request.preVote() ? request : ignoredPreVote;
             replica.counters.ignoredInLease++;
             return true;
         }
@@ -268,6 +313,10 @@ final class Election {
     /** Counts a vote, if it belongs to the present campaign. */
     void onVoteReply(VoteReply reply) {
         learnCommit(reply);
+        if (isElectedLate(reply)) {
+            lead();
+            return;
+        }
         Role asking = reply.preVote() ? Role.PRE_CANDIDATE : Role.CANDIDATE;
         if (replica.role != asking) {
             return;
@@ -287,10 +336,28 @@ final class Election {
             replica.becomeCandidate();
             askForVotes(false, false);
         } else if (result == VoteResult.WON) {
-            hintedLeader = Replica.NONE;
-            replica.becomeLeader();
-            replication.broadcastAppend();
+            lead();
         }
+    }
+
+    /**
+     * Notes a vote, and returns whether it elects a candidate that has timed out. Its pre-vote for the
+     * next term has changed neither its term nor its vote.
+     */
+    private boolean isElectedLate(VoteReply reply) {
+        if (electors == null || reply.preVote() || reply.reject()) {
+            return false;
+        }
+        ReplicaSet votes = electors.with(reply.from());
+        electors = votes;
+        return replica.role == Role.PRE_CANDIDATE
+                && replica.tracker.count(id -> votes.contains(id) ? Quorum.Vote.GRANTED : Quorum.Vote.MISSING);
+    }
+
+    private void lead() {
+        hintedLeader = Replica.NONE;
+        replica.becomeLeader();
+        replication.broadcastAppend();
     }
 
     /**

@@ -101,8 +101,11 @@ public final class Raft {
     public void tick(long nowNanos) {
         taken(RaftInput.Tick.TICK, nowNanos);
         at(nowNanos);
-        boolean stalled = diskStallDetector.tick(replica.settings.switches().asyncStorage()
-                && replica.log.unstable().isInProgress());
+        boolean storesEntries = replica.settings.switches().asyncStorage()
+                && replica.log.unstable().isInProgress();
+        diskStallDetector.tick(storesEntries || replica.isStoringVote());
+        // No other replica could take over from the only voter.
+        boolean stalled = storesEntries && diskStallDetector.isStalled() && !replica.isOnlyVoter();
         if (stalled && !replica.outbox.isSilent()) {
             replica.counters.stalls++;
             if (replica.role != Role.FOLLOWER) {
@@ -128,7 +131,7 @@ public final class Raft {
             }
         }
         if (replica.isLeader() && replica.transferee != Replica.NONE) {
-            transfer.tick();
+            transfer.tick(diskStallDetector.extraTicks());
         }
         if (replica.isLeader() && replica.heartbeatElapsed >= elections.heartbeatTicks()) {
             replica.heartbeatElapsed = 0;
@@ -190,6 +193,8 @@ public final class Raft {
 
     private void onStored(StorageAppended stored) {
         diskStallDetector.answered();
+        replica.writesBeforeVote = Math.max(0, replica.writesBeforeVote - 1);
+        replica.writesUnderWay = Math.max(0, replica.writesUnderWay - 1);
         replica.outbox.silence(false);
         // An acknowledgement of an older term may concern entries that were overwritten since, and
         // then written again with the same index and term (etcd's "ABA race"). It does not count.

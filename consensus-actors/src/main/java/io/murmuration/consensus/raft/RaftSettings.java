@@ -50,7 +50,8 @@ public record RaftSettings(long id, Elections elections, Flow flow, Reads reads,
      *     the leader votes for no other replica.
      * @param heartbeatTicks between two heartbeats; less than {@code electionTicks}
      * @param stallTicks that an own write may take before this replica considers its disk stalled,
-     *     steps down and sends nothing; 0 = never
+     *     steps down and sends nothing; up to ten times as many if its recent writes were slow; 0 =
+     *     never
      * @param hintTicks over which early campaigns after a hint are spread, so that votes are not
      *     split
      * @param priority 1 to 10: each step below 10 waits a tenth of {@code electionTicks} longer; 0

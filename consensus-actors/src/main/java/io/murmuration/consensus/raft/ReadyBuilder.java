@@ -100,11 +100,16 @@ final class ReadyBuilder {
                 || snapshot != null
                 || lastHardState.term() != replica.term
                 || lastHardState.vote() != replica.vote;
+        boolean storesVote = async && (replica.term != lastHardState.term() || replica.vote != lastHardState.vote());
         if (hardState != null) {
             lastHardState = hardState;
         }
-        if (!unstable.isEmpty() || snapshot != null) {
+        if (!unstable.isEmpty() || snapshot != null || storesVote) {
             replica.outbox.sendDurably(acknowledgement(unstable, snapshot));
+            replica.writesUnderWay++;
+        }
+        if (storesVote) {
+            replica.writesBeforeVote = replica.writesUnderWay;
         }
         List<RaftMessage> responses = replica.outbox.takeDurable();
         unstable.handedOut();

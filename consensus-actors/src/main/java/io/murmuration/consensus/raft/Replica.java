@@ -42,6 +42,12 @@ final class Replica {
     /** Whether the state machine is installing a snapshot. */
     boolean stateReplaced;
 
+    /** Writes that were handed out, and whose {@link RaftMessage.StorageAppended} is still to come. */
+    int writesUnderWay;
+
+    /** How many of them must end before the term and the vote are durable. */
+    int writesBeforeVote;
+
     private final SeededRandom random;
     private final Runnable onReset;
 
@@ -75,6 +81,16 @@ final class Replica {
     boolean isPromotable() {
         Progress self = tracker.get(id());
         return self != null && !self.learner && log.unstable().snapshot() == null && !stateReplaced;
+    }
+
+    boolean isOnlyVoter() {
+        Configuration now = tracker.configuration();
+        return !now.isJoint() && now.voters().size() == 1 && now.isVoter(id());
+    }
+
+    /** Returns whether a new term or vote is on its way to the disk. */
+    boolean isStoringVote() {
+        return writesBeforeVote > 0;
     }
 
     void becomeFollower(long newTerm, long newLeader) {

@@ -10,6 +10,8 @@ package io.murmuration.consensus.raft;
  *      ├── a leader is heard, or the vote is lost ┘               │
  *      └── newer term, no majority, removed, or the disk stalls ──┘
  * </pre>
+ *
+ * <p>A candidate that times out is a pre-candidate again. Late votes of its term still elect it.
  */
 public enum Role {
     FOLLOWER,

@@ -59,15 +59,19 @@ final class Transfer {
         }
     }
 
-    /** Handles a tick of the leader. */
-    void tick() {
+    /**
+     * Handles a tick of the leader.
+     *
+     * @param extraTicks that the target may need to store the last entries, as disks are slow
+     */
+    void tick(long extraTicks) {
         Progress peer = replica.tracker.get(replica.transferee);
         if (peer == null) {
             return;
         }
         elapsed++;
-        int patience = replica.settings.reads().leases() ? LEASE_PATIENCE : 1;
-        if (elapsed >= patience * replica.settings.elections().electionTicks()) {
+        long patience = replica.settings.reads().leases() ? LEASE_PATIENCE : 1;
+        if (elapsed - extraTicks >= patience * replica.settings.elections().electionTicks()) {
             abort();
         } else {
             proceed(peer);

@@ -105,6 +105,9 @@ final class EtcdMessage {
         sent.snapshot = append.snapshot();
         List<EtcdMessage> responses = new ArrayList<>();
         for (RaftMessage each : append.responses()) {
+            if (each instanceof StorageAppended stored && stored.index() == 0 && stored.snapshot() == 0) {
+                continue; // etcd's core does not learn when a term or a vote is stored
+            }
             EtcdMessage response = of(each);
             if (each instanceof StorageAppended stored && stored.snapshot() != 0) {
                 response.snapshot = append.snapshot();

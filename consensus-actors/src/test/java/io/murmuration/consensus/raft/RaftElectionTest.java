@@ -358,7 +358,6 @@ class RaftElectionTest {
         assertThat(group.get(2).lastIndex()).isEqualTo(2);
         group.isolate(1);
         group.get(2).hint(1);
-        group.get(3).hint(1);
         group.sent.clear();
 
         group.get(2).campaign(group.nowNanos);

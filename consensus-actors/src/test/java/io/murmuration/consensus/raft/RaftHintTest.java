@@ -29,6 +29,32 @@ class RaftHintTest {
     }
 
     @Test
+    void aVoterThatGetsTheHintLateAnswersThePreVoteThatItHasIgnored() {
+        group.elect(1);
+        group.isolate(1);
+        group.get(2).hint(1);
+        group.ticksOf(2, 3);
+        assertThat(group.get(2).role()).isEqualTo(Role.PRE_CANDIDATE);
+
+        group.get(3).hint(1);
+        group.settle();
+
+        assertThat(group.leader().id()).isEqualTo(2);
+    }
+
+    @Test
+    void theVoterWithTheHighestIdWaitsForNoTick() {
+        group.elect(1);
+        group.isolate(1);
+        group.get(3).hint(1);
+        group.get(2).hint(1);
+
+        group.settle();
+
+        assertThat(group.leader().id()).isEqualTo(3);
+    }
+
+    @Test
     void aHintThatOthersDoNotShareChangesNothing() {
         Raft leader = group.elect(1);
         group.ticks(3);
@@ -44,8 +70,8 @@ class RaftHintTest {
     void aLeaderThatIsHeardAgainEndsTheHint() {
         Raft leader = group.elect(1);
         group.get(2).hint(1);
-        group.get(3).hint(1);
         group.ticksOf(1, 2);
+        group.get(3).hint(1);
 
         group.ticks(30);
 

@@ -43,6 +43,95 @@ class RaftStallTest {
     }
 
     @Test
+    void aDiskWhoseWritesWereSlowMayTakeThreeTimesAsLongEvenAfterARest() {
+        Raft leader = group.elect(1);
+        writeTakes(leader, 15);
+        group.ticks(1_000);
+
+        assertThat(ticksUntilStall(leader)).isEqualTo(45);
+    }
+
+    @Test
+    void aDiskThatIsFastAgainHasTheLimitOfAFastDisk() {
+        Raft leader = group.elect(1);
+        writeTakes(leader, 15);
+        for (int i = 0; i < 15; i++) {
+            writeTakes(leader, 1);
+        }
+
+        assertThat(ticksUntilStall(leader)).isEqualTo(20);
+    }
+
+    @Test
+    void theLimitGrowsTenfoldAtMost() {
+        Raft leader = group.elect(1);
+        for (int ticks : new int[] {19, 50, 140}) {
+            writeTakes(leader, ticks);
+        }
+
+        assertThat(ticksUntilStall(leader)).isEqualTo(200);
+    }
+
+    @Test
+    void aLongStallDoesNotRaiseTheLimit() {
+        Raft leader = group.elect(1);
+        writeTakes(leader, 300);
+        group.ticks(5);
+        group.leader().transferLeadership(1, group.nowNanos);
+        group.settle();
+
+        assertThat(ticksUntilStall(leader)).isEqualTo(20);
+    }
+
+    @Test
+    void theOnlyVoterLeadsHoweverLongItsDiskStalls() {
+        Group alone = new Group(Configuration.of(ReplicaSet.of(1), ReplicaSet.of(2)), settings -> settings);
+        Raft leader = alone.elect(1);
+        alone.diskWorks = id -> id != 1;
+        leader.propose(COMMAND);
+
+        alone.ticks(300);
+
+        assertThat(leader.role()).isEqualTo(Role.LEADER);
+        assertThat(alone.get(2).leader()).isEqualTo(1);
+    }
+
+    @Test
+    void aLeaderWithASlowDiskGivesItsSuccessorTimeToStoreTheLastEntries() {
+        Raft leader = group.elect(1);
+        writeTakes(leader, 15);
+        group.diskWorks = id -> false;
+        leader.propose(COMMAND);
+        leader.transferLeadership(2, group.nowNanos);
+
+        group.ticks(15);
+        group.diskWorks = id -> true;
+        group.settle();
+
+        assertThat(group.leader().id()).isEqualTo(2);
+    }
+
+    private void writeTakes(Raft leader, int ticks) {
+        group.diskWorks = id -> id != leader.id();
+        leader.propose(COMMAND);
+        group.settle();
+        group.ticks(ticks);
+        group.diskWorks = id -> true;
+        group.settle();
+    }
+
+    private int ticksUntilStall(Raft leader) {
+        group.diskWorks = id -> id != leader.id();
+        leader.propose(COMMAND);
+        group.settle();
+        int ticks = 0;
+        for (; leader.role() == Role.LEADER && ticks < 1_000; ticks++) {
+            group.ticks(1);
+        }
+        return ticks;
+    }
+
+    @Test
     void whileItsDiskStallsAReplicaNeitherCampaignsNorAnswersHeartbeats() {
         group.elect(1);
         group.diskWorks = id -> id != 2;

@@ -224,6 +224,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     private long lastSenderConnection;
     private long lookedNanos;
     private boolean logWaits;
+    /** Whether the log knows its disk: until then, a write on this thread might take seconds. */
+    private boolean hasSynced;
+
     private boolean turnComing;
     private boolean stopped;
     private boolean ended;
@@ -381,6 +384,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     }
 
     private Behavior<Command> onDurable(Durable durable) {
+        hasSynced |= durable.append().mustSync();
         while (!waitingAppends.isEmpty() && accepted(waitingAppends.element())) {
             waitingAppends.remove();
         }
@@ -634,7 +638,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         writing.add(logWaits ? () -> {} : parts.environment().writing());
         if (!inlineAppends.isEmpty()) {
             inlineAppends.add(append);
-        } else if (waitingAppends.isEmpty() && log.isQuiet()) {
+        } else if (hasSynced && waitingAppends.isEmpty() && log.isQuiet()) {
             inlineAppends.add(append);
             parts.transport().afterSending(afterSending);
         } else {

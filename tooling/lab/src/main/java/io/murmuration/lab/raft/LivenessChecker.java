@@ -24,6 +24,9 @@ final class LivenessChecker {
     private long ticks;
     private int writes;
     private long waitingTicks;
+    private int anyWrites;
+    private long busyTicks;
+    private long longestBusyTicks;
     private long leaderTicks;
     private boolean hinted;
     private boolean wasLeader;
@@ -41,6 +44,7 @@ final class LivenessChecker {
         ticks++;
         leaderTicks++;
         waitingTicks = writes > 0 ? waitingTicks + 1 : 0;
+        busyTicks = anyWrites > 0 ? busyTicks + 1 : 0;
     }
 
     /** Called after the core has processed a tick. */
@@ -122,23 +126,34 @@ final class LivenessChecker {
     /** Called when a write is passed to the disk. */
     void writes(StorageAppend append) {
         writes += isLong(append) ? 1 : 0;
+        anyWrites++;
     }
 
     /** Called when a write is durable. */
     void stored(StorageAppend append) {
         writes -= isLong(append) ? 1 : 0;
-        waitingTicks = append.responses().stream().anyMatch(StorageAppended.class::isInstance) ? 0 : waitingTicks;
+        anyWrites--;
+        if (append.responses().stream().anyMatch(StorageAppended.class::isInstance)) {
+            longestBusyTicks = Math.max(longestBusyTicks, busyTicks);
+            busyTicks = 0;
+            waitingTicks = 0;
+        }
     }
 
     private static boolean isLong(StorageAppend append) {
         return append.snapshot() != null || !append.entries().isEmpty();
     }
 
-    /** Called when a message is sent that did not wait for the disk. */
-    void sends(RaftMessage message) {
-        int limit = settings.elections().stallTicks();
+    /**
+     * Called when a message is sent that did not wait for the disk. A disk may take three times as
+     * long as its longest write so far, within ten times the limit. The only voter may always send.
+     */
+    void sends(RaftMessage message, Raft core) {
+        long least = settings.elections().stallTicks();
+        long limit = Math.max(least, Math.min(10 * least, 3 * longestBusyTicks));
+        boolean alone = core.configuration().voters().size() == 1;
         Invariant.STALLED_IS_SILENT.require(
-                limit == 0 || waitingTicks <= limit || !(message instanceof RaftMessage.Heartbeat),
+                limit == 0 || alone || waitingTicks <= limit || !(message instanceof RaftMessage.Heartbeat),
                 () -> name + " sends a heartbeat although its disk has not responded for " + waitingTicks + " ticks");
     }
 }

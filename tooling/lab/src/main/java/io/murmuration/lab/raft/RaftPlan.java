@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param template settings of all replicas, except id and priority
  * @param network conditions without faults
  * @param disk speed of the disks
+ * @param slowDisks which disks are slower than that, with {@link Feature#SLOW_DISKS}
  * @param tickNanos length of a tick of the replicas
  * @param snapshotEvery number of entries between two snapshots
  * @param snapshotTail number of entries kept before a snapshot
@@ -38,6 +39,7 @@ record RaftPlan(
         RaftSettings template,
         Weather network,
         VirtualDisk.Pace disk,
+        SlowDisks slowDisks,
         long tickNanos,
         int snapshotEvery,
         int snapshotTail,
@@ -59,7 +61,26 @@ record RaftPlan(
         LARGE_COMMANDS,
         SLOW_APPLY,
         PRIORITIES,
-        TICKS_CATCH_UP
+        TICKS_CATCH_UP,
+        SLOW_DISKS
+    }
+
+    /**
+     * Disks whose syncs take longer than an election timeout.
+     *
+     * @param replicas a bit for each replica that has one, by its index
+     */
+    record SlowDisks(long replicas, VirtualDisk.Pace pace) {
+
+        static final SlowDisks NONE = new SlowDisks(0, new VirtualDisk.Pace(0, 0, true));
+
+        /** A sync takes once or twice the limit of a stall: 1 or 2 s with the product's ticks. */
+        static SlowDisks draw(SplittableRandom random) {
+            long syncNanos = STALL_TICKS * TICK_NANOS * (1 + random.nextInt(2));
+            return new SlowDisks(
+                    random.nextBoolean() ? -1 : random.nextLong() | 1,
+                    new VirtualDisk.Pace(200_000, syncNanos, random.nextBoolean()));
+        }
     }
 
     /**
@@ -73,11 +94,16 @@ record RaftPlan(
 
     private static final long TICK_NANOS = 15_000_000;
 
+    private static final int STALL_TICKS = 20;
     private static final long MILLI = 1_000_000;
     private static final long MAX_SPACING_NANOS = 200 * MILLI;
     private static final double[] DRIFTS = {0.05, 0.05, 0.2, 0.4};
     private static final int[] SYNC_MILLIS = {1, 1, 1, 1, 1, 8, 8, 50};
     private static final int[] SIZES = {3, 3, 3, 5, 5, 7};
+    private static final int[] SLOW_SIZES = {1, 2, 3, 5, 7};
+
+    /** One in so many runs has slow disks. */
+    private static final int SLOW_EACH = 10;
 
     /** Returns a run without faults and requests. Clocks, disks and messages are even. */
     static RaftPlan quiet(ScriptedGroup.Setup setup, long seed) {
@@ -91,6 +117,7 @@ record RaftPlan(
                                 setup.electionTicks(), setup.heartbeatTicks())),
                 new Weather(setup.oneWay().toNanos(), 0, 0),
                 new VirtualDisk.Pace(0, setup.sync().toNanos(), true),
+                SlowDisks.NONE,
                 setup.tick().toNanos(),
                 0,
                 0,
@@ -107,7 +134,7 @@ record RaftPlan(
         int voters = SIZES[random.nextInt(SIZES.length)];
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature feature : Feature.values()) {
-            if (random.nextInt(4) > 0) {
+            if (feature != Feature.SLOW_DISKS && random.nextInt(4) > 0) {
                 features.add(feature);
             }
         }
@@ -118,9 +145,18 @@ record RaftPlan(
             // term forever.
             features.remove(Feature.CONFIG_CHANGES);
         }
+        // A generator of its own: the other runs do not depend on these draws.
+        SplittableRandom slow = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 0x52);
+        boolean hasSlowDisks = preVote && slow.nextInt(SLOW_EACH) == 0;
+        if (hasSlowDisks) {
+            features.add(Feature.SLOW_DISKS);
+            voters = SLOW_SIZES[slow.nextInt(SLOW_SIZES.length)];
+            // With small messages and windows, a few entries for each sync would never catch up.
+            template = template.withFlow(RaftSettings.Flow.DEFAULT);
+        }
         long syncNanos = SYNC_MILLIS[random.nextInt(SYNC_MILLIS.length)] * MILLI;
         long spacing = (random.nextInt(4) == 0 ? 4 : 12) * MILLI;
-        long length = (4_000 + random.nextInt(3_000)) * MILLI;
+        long length = (4_000 + random.nextInt(3_000)) * MILLI * (hasSlowDisks ? 3 : 1);
         return new RaftPlan(
                 seed,
                 voters,
@@ -129,6 +165,7 @@ record RaftPlan(
                 template,
                 new Weather(100_000, (random.nextInt(4) == 0 ? 12 : 2) * MILLI, random.nextInt(3) == 0 ? 0.03 : 0),
                 new VirtualDisk.Pace(200_000, syncNanos, false),
+                SlowDisks.draw(slow),
                 TICK_NANOS,
                 10 + random.nextInt(120),
                 random.nextBoolean() ? 0 : random.nextInt(40),
@@ -156,7 +193,8 @@ record RaftPlan(
         // A lease may be longer than the election timeout. This tests that voters respect leases.
         long lease = election * TICK_NANOS * (2 + random.nextInt(3)) / 2;
         return RaftSettings.of(1)
-                .withElections(new RaftSettings.Elections(election, 1 + random.nextInt(3), 20, random.nextInt(4), 10))
+                .withElections(
+                        new RaftSettings.Elections(election, 1 + random.nextInt(3), STALL_TICKS, random.nextInt(4), 10))
                 .withFlow(new RaftSettings.Flow(messageBytes, 1 << 20, applying, uncommitted, inflight, inflightBytes))
                 .withSwitches(new RaftSettings.Switches(
                         preVote,
@@ -196,6 +234,11 @@ record RaftPlan(
         return features.contains(feature);
     }
 
+    /** Returns the speed of a replica's disk. */
+    VirtualDisk.Pace diskOf(int index) {
+        return has(Feature.SLOW_DISKS) && (slowDisks.replicas >> index & 1) != 0 ? slowDisks.pace : disk;
+    }
+
     /** Returns the size of the chunks of a snapshot. */
     int chunkBytes() {
         return 16 + snapshotBytes / 3;
@@ -233,6 +276,7 @@ record RaftPlan(
                 template,
                 network,
                 disk,
+                slowDisks,
                 tickNanos,
                 snapshotEvery,
                 snapshotTail,

@@ -273,6 +273,15 @@ public final class ScriptedGroup {
         note(name(id), "restarts");
     }
 
+    /**
+     * Changes the speed of a replica's disk.
+     *
+     * @param steady whether each sync takes this long, or a random time up to it
+     */
+    public void syncTakes(int id, Duration sync, boolean steady) {
+        replica(id).disk().pace(new VirtualDisk.Pace(0, sync.toNanos(), steady));
+    }
+
     /** Makes a replica start an election now. */
     public void campaign(int id) {
         replica(id).core().campaign(replica(id).localNanos());

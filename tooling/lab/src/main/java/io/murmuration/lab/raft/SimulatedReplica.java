@@ -72,7 +72,7 @@ final class SimulatedReplica implements Simulation.Target, VirtualDisk.Owner, Sn
         random = simulation.random("replica/" + name);
         leasePromise = new LeasePromise(name);
         clock = new ReplicaClock(random.nextLong(), cluster.drawPace(random));
-        disk = new VirtualDisk(simulation, this, random.split(), cluster.plan().disk());
+        disk = new VirtualDisk(simulation, this, random.split(), cluster.plan().diskOf(index));
         reads = new ReplicaReads(this, cluster);
         livenessChecker = new LivenessChecker(settings(), name, cluster.capacity());
         applier = new Applier(this, cluster);
@@ -306,7 +306,7 @@ final class SimulatedReplica implements Simulation.Target, VirtualDisk.Owner, Sn
         }
         List<RaftMessage> messages = ready.messages();
         for (int i = 0; i < messages.size(); i++) {
-            livenessChecker.sends(messages.get(i));
+            livenessChecker.sends(messages.get(i), core());
             send(messages.get(i));
             if (!isRunning()) {
                 return;

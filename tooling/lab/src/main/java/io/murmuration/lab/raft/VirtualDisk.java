@@ -67,11 +67,11 @@ public final class VirtualDisk implements Simulation.Target {
     private final Simulation simulation;
     private final Owner owner;
     private final SplittableRandom random;
-    private final Pace pace;
     private final DurableLog log = new DurableLog();
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
     private final List<Write> batch = new ArrayList<>();
     private final List<Write> unsynced = new ArrayList<>();
+    private Pace pace;
     private int life;
     private boolean busy;
     private boolean syncing;
@@ -241,6 +241,11 @@ public final class VirtualDisk implements Simulation.Target {
 
     public void endStall() {
         stalledUntil = simulation.nowNanos();
+    }
+
+    /** Sets the speed of the writes and syncs that begin from now on. */
+    void pace(Pace changed) {
+        pace = changed;
     }
 
     /** Makes all further syncs fail. */
