@@ -109,6 +109,9 @@ final class Node<V extends Tree.Keyed> {
      */
     int find(Bytes key) {
         byte[] sought = key.toArray();
+        if (count == 0 || value(count - 1).compareKey(sought) < 0) {
+            return -1 - count; // keys often come in order, and those of a snapshot always
+        }
         int low = 0;
         int high = count - 1;
         while (low <= high) {
@@ -145,8 +148,11 @@ final class Node<V extends Tree.Keyed> {
 
     /** Returns the child whose range contains the key. */
     int childFor(Bytes key) {
+        if (count > 1 && keys[count - 1].compareTo(key) <= 0) {
+            return count - 1;
+        }
         int low = 1;
-        int high = count - 1;
+        int high = count - 2;
         while (low <= high) {
             int middle = (low + high) >>> 1;
             if (keys[middle].compareTo(key) <= 0) {

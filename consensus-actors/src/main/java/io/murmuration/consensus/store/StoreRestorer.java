@@ -133,14 +133,18 @@ final class StoreRestorer implements IncrementalTask<KeySpace> {
         KeyValue older = record.flag() ? record.entry() : null;
         long revision = entry.modRevision();
         Input.check(revision >= restored.compactedBelow(), "a change is older than the oldest kept revision");
-        Input.check(revision == newest || revision == newest + 1, "revisions are missing before revision " + revision);
+        if (revision != newest && revision != newest + 1) {
+            throw CoordinationException.refused(Reason.MALFORMED, "revisions are missing before revision " + revision);
+        }
         newest = revision;
         restored.restoreChange(entry, older);
     }
 
     private byte[] nextRecord() {
         int length = ByteBuffer.wrap(nextBytes(4)).getInt();
-        Input.check(length > 0 && length <= RECORD_BYTES, "it has a record of " + length + " bytes");
+        if (length <= 0 || length > RECORD_BYTES) {
+            throw CoordinationException.refused(Reason.MALFORMED, "it has a record of " + length + " bytes");
+        }
         byte[] record = nextBytes(length);
         fingerprint = mix(fingerprint, Bytes.wrap(record));
         return record;

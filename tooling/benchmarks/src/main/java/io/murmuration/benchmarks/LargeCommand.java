@@ -64,6 +64,10 @@ final class LargeCommand implements Callable<Integer> {
         int comma = nameAndUnit.lastIndexOf(", ");
         String unit = nameAndUnit.substring(comma + 2);
         Double most = MOST.get(unit);
-        return new Figure(nameAndUnit.substring(0, comma), unit, Spread.of(List.of(value)), most == null ? null : Bound.atMost(most));
+        return new Figure(
+                nameAndUnit.substring(0, comma),
+                unit,
+                Spread.of(List.of(value)),
+                most == null ? null : Bound.atMost(most));
     }
 }

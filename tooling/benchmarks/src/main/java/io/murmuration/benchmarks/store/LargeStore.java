@@ -143,7 +143,8 @@ public final class LargeStore {
         note("a follower writes, bytes for one of a client", (passedBytes(follower) - passed) / ofClients);
     }
 
-    private void overwriteUntilSnapshots(Coordination store, int node, int more) throws IOException, InterruptedException {
+    private void overwriteUntilSnapshots(Coordination store, int node, int more)
+            throws IOException, InterruptedException {
         Set<String> seen = new TreeSet<>(snapshotsOf(node));
         int wanted = seen.size() + more;
         overwriteUntil(store, () -> {
@@ -172,7 +173,11 @@ public final class LargeStore {
             room.acquireUninterruptibly();
             long sent = System.nanoTime();
             Bytes key = key(ThreadLocalRandom.current().nextInt(shape.keys()));
-            count(store.kv().put(key, value()).thenRun(() -> slowestNanos.accumulateAndGet(System.nanoTime() - sent, Math::max)), room);
+            count(
+                    store.kv()
+                            .put(key, value())
+                            .thenRun(() -> slowestNanos.accumulateAndGet(System.nanoTime() - sent, Math::max)),
+                    room);
         }
         room.acquireUninterruptibly(IN_FLIGHT);
     }
@@ -199,7 +204,12 @@ public final class LargeStore {
     private void restore(Path backup) throws IOException, InterruptedException {
         nodes.values().forEach(children::kill);
         long begun = System.nanoTime();
-        command("backup", "restore", backup.toString(), "--data", data(0, "restored").toString());
+        command(
+                "backup",
+                "restore",
+                backup.toString(),
+                "--data",
+                data(0, "restored").toString());
         note("restore, s", secondsSince(begun));
         begun = System.nanoTime();
         for (int node = 0; node < 3; node++) {
@@ -209,7 +219,8 @@ public final class LargeStore {
             Coordination store = client.coordination();
             await(() -> haveApplied(store, status(store).commitIndex()));
             note("three nodes have it, s", secondsSince(begun));
-            note("missing after the restore, keys", (double) (shape.keys() - store.kv().status().toCompletableFuture().join().keys()));
+            note("missing after the restore, keys", (double) (shape.keys()
+                    - store.kv().status().toCompletableFuture().join().keys()));
         }
     }
 
@@ -218,7 +229,11 @@ public final class LargeStore {
     }
 
     private GroupStatus own(Coordination store, int node) {
-        return store.admin().within(Duration.ofSeconds(1)).status(address(node, 0)).toCompletableFuture().join();
+        return store.admin()
+                .within(Duration.ofSeconds(1))
+                .status(address(node, 0))
+                .toCompletableFuture()
+                .join();
     }
 
     private static GroupStatus status(Coordination store) {
@@ -228,7 +243,8 @@ public final class LargeStore {
     private void await(Condition condition) throws IOException {
         long begun = System.nanoTime();
         while (!holds(condition)) {
-            if (System.nanoTime() - begun > PATIENCE.toNanos() || !nodes.values().stream().allMatch(Process::isAlive)) {
+            if (System.nanoTime() - begun > PATIENCE.toNanos()
+                    || !nodes.values().stream().allMatch(Process::isAlive)) {
                 throw new IOException("a node has ended, or is stuck: see the logs in " + folder);
             }
             LockSupport.parkNanos(100_000_000);
@@ -254,7 +270,8 @@ public final class LargeStore {
         List<String> command = new ArrayList<>(List.of(home.launcher().toString(), "node", "--name", "n" + node));
         command.addAll(List.of("--data", data(node, data).toString()));
         command.addAll(List.of("--raft", address(node, 0), "--bind", address(node, 1), "--http", address(node, 2)));
-        command.addAll(List.of("--seed", address(0, 1), "--run-dir", folder.resolve("run").toString()));
+        command.addAll(List.of(
+                "--seed", address(0, 1), "--run-dir", folder.resolve("run").toString()));
         nodes.put(node, children.start(command, folder.resolve("n" + node), false));
     }
 
@@ -277,7 +294,9 @@ public final class LargeStore {
     private List<String> snapshotsOf(int node) throws IOException {
         Path log = data(node, "data").resolve("groups/store");
         try (Stream<Path> files = Files.isDirectory(log) ? Files.list(log) : Stream.empty()) {
-            return files.map(Path::toString).filter(name -> name.endsWith(".snap")).toList();
+            return files.map(Path::toString)
+                    .filter(name -> name.endsWith(".snap"))
+                    .toList();
         }
     }
 
