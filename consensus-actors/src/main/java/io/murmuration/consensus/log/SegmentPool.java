@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,8 @@ final class SegmentPool {
             if (segment.number() == active.number() + 1) {
                 segment.openForWriting(disk);
                 next = segment;
+            } else if (segment.number() > active.number()) {
+                delete(segment); // prepared while a batch waited for space
             }
         }
     }
@@ -71,10 +74,10 @@ final class SegmentPool {
     /**
      * Returns the next segment, which becomes the active one.
      *
-     * @param reservedBytes of free space that a new file must leave, if there is that much
+     * @param reserve returns the free space that segments beyond their share must leave
      */
-    synchronized Segment roll(long reservedBytes) throws IOException {
-        Segment ready = next == null ? prepare(inUse.getLast().number() + 1, reservedBytes) : next;
+    synchronized Segment roll(ToLongFunction<DiskSpace> reserve) throws IOException {
+        Segment ready = next == null ? prepare(inUse.getLast().number() + 1, reserve) : next;
         next = null;
         inUse.add(ready);
         return ready;
@@ -121,9 +124,9 @@ final class SegmentPool {
     }
 
     /** Prepares the next segment, as {@link #roll} would. */
-    synchronized void prepareNext(long reservedBytes) throws IOException {
+    synchronized void prepareNext(ToLongFunction<DiskSpace> reserve) throws IOException {
         if (next == null) {
-            next = prepare(inUse.getLast().number() + 1, reservedBytes);
+            next = prepare(inUse.getLast().number() + 1, reserve);
         }
     }
 
@@ -145,7 +148,7 @@ final class SegmentPool {
 
     /** Creates the first segment of a new log. */
     synchronized void makeFirst() throws IOException {
-        prepare(1, 0).file().close();
+        prepare(1, space -> 0).file().close();
     }
 
     /**
@@ -170,9 +173,10 @@ final class SegmentPool {
      * Creates an empty segment. It gets its final name once its header is durable: so a file with
      * that name always has the header of its present use.
      */
-    private Segment prepare(long number, long reservedBytes) throws IOException {
+    private Segment prepare(long number, ToLongFunction<DiskSpace> reserve) throws IOException {
         String temporary = SegmentHeader.temporaryName(number);
-        long size = sizeBytes(number, disk.space());
+        DiskSpace space = disk.space();
+        long size = sizeBytes(number, space);
         int oldSalt = 0;
         Segment spare = spares.pollFirst();
         if (spare != null && spare.file().sizeBytes() == size) {
@@ -184,7 +188,7 @@ final class SegmentPool {
             if (spare != null) {
                 delete(spare);
             }
-            create(temporary, size, reservedBytes);
+            create(temporary, size, takenBytes() + size <= space.ofEntries() ? 0 : reserve.applyAsLong(space));
         }
         int salt = salts.applyAsInt(oldSalt);
         try (Disk.File file = disk.open(temporary, true)) {
@@ -197,9 +201,19 @@ final class SegmentPool {
         return new Segment(number, salt, disk.open(name, true));
     }
 
+    private long takenBytes() throws IOException {
+        long bytes = 0;
+        for (Deque<Segment> segments : List.of(inUse, spares)) {
+            for (Segment segment : segments) {
+                bytes += segment.file().sizeBytes();
+            }
+        }
+        return bytes;
+    }
+
     private void create(String name, long size, long reservedBytes) throws IOException {
         long free = disk.freeBytes();
-        long needed = size + (free >= reservedBytes ? reservedBytes : 0);
+        long needed = size + reservedBytes;
         if (free < needed) {
             throw new IOException(
                     FileErrors.NO_SPACE + ": the log needs " + needed + " bytes, and " + free + " are free");

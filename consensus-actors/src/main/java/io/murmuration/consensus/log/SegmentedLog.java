@@ -53,6 +53,12 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
     /** Whether the active segment may have a part of a batch after {@link #position}. */
     private boolean torn;
 
+    /** The last entry in the segments. */
+    private record End(long index, long term) {}
+
+    /** Set while readers see a reset that waits for space. */
+    private @Nullable End endBeforeReset;
+
     private SegmentedLog(LogOpening opening) throws IOException {
         disk = opening.disk;
         initial = opening.identity.initial();
@@ -71,9 +77,19 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         SnapshotMeta resetTo = found.resetTo();
         if (resetTo != null) {
             append(new StorageAppend(hardState, List.of(), resetTo, List.of(), true));
-            sync();
+            syncReset(resetTo);
         }
         recovery = found.report(opening.removed);
+    }
+
+    /** A log opens on a full disk, too. The snapshot counts without its record (L-9). */
+    private void syncReset(SnapshotMeta to) {
+        try {
+            sync();
+        } catch (DiskFullException full) {
+            endBeforeReset = new End(index.lastIndex(), index.term(index.lastIndex()));
+            index.reset(to.index(), to.term());
+        }
     }
 
     /**
@@ -280,8 +296,8 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         try {
             segmentPool.free(index.baseIndex());
             DiskSpace space = disk.space();
-            if (space.isShort(reservedBytes())) {
-                snapshots.dropPrevious();
+            if (space.isShort(snapshotBytes)) {
+                snapshots.dropPrevious(index.baseIndex());
                 segmentPool.shrink(space);
             }
             prepareIfThereIsSpace();
@@ -293,7 +309,7 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
 
     private void prepareIfThereIsSpace() throws IOException {
         try {
-            segmentPool.prepareNext(reservedBytes());
+            segmentPool.prepareNext(this::reservedBytes);
         } catch (IOException e) {
             if (!FileErrors.isFull(e, disk)) {
                 throw e;
@@ -301,13 +317,16 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         }
     }
 
-    /** Keeps new segments from taking the space of the next snapshot. Thread-safe. */
+    /**
+     * Keeps new segments from taking the space of the next snapshot. With 0, a write that needs a
+     * segment gets it. Thread-safe.
+     */
     public void keepRoom(long forSnapshotBytes) {
         snapshotBytes = forSnapshotBytes;
     }
 
-    private long reservedBytes() {
-        return Math.max(0, snapshotBytes - snapshots.unfinishedBytes());
+    private long reservedBytes(DiskSpace space) {
+        return Math.max(0, space.roomFor(snapshotBytes) - snapshots.unfinishedBytes());
     }
 
     /** Returns whether the next segment is not prepared yet. */
@@ -389,16 +408,17 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         boolean first = position == RecordFormat.PAGE_BYTES;
         long bytes = batchBytes(first);
         if (!first && position + bytes > activeBytes) {
-            active = segmentPool.roll(reservedBytes());
+            active = segmentPool.roll(space -> snapshotBytes == 0 ? 0 : reservedBytes(space));
             activeBytes = active.file().sizeBytes();
             position = RecordFormat.PAGE_BYTES;
             first = true;
             bytes = batchBytes(true);
         }
         encoder.begin(active.salt(), Math.toIntExact(bytes));
-        long before = index.lastIndex();
+        End before =
+                endBeforeReset == null ? new End(index.lastIndex(), index.term(index.lastIndex())) : endBeforeReset;
         if (first) {
-            encoder.mark(RecordFormat.BASE, before, Math.max(index.term(before), 0));
+            encoder.mark(RecordFormat.BASE, before.index, Math.max(before.term, 0));
             encoder.hardState(hardState);
         }
         long[] offsets = new long[entryCount()];
@@ -423,10 +443,11 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         torn = true;
         active.file().writeDurably(position, batch);
         torn = false;
+        endBeforeReset = null;
         sequence++;
         position += bytes;
         if (first) {
-            active.startAfter(before);
+            active.startAfter(before.index);
         }
         publish(offsets);
     }

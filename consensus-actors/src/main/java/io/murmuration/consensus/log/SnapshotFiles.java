@@ -28,6 +28,7 @@ public final class SnapshotFiles {
     private final List<SnapshotMeta> finished = new ArrayList<>();
     private final Map<String, Disk.File> underWay = new TreeMap<>();
     private @Nullable Deferred deferred;
+    private @Nullable SnapshotMeta lastFinished;
 
     /** A snapshot without a file. */
     private record Deferred(SnapshotMeta meta, Chunks content) {}
@@ -166,6 +167,7 @@ public final class SnapshotFiles {
         disk.rename(temporary, FileNames.snapshot(meta.index(), meta.term(), true));
         disk.syncDirectory();
         underWay.remove(temporary);
+        lastFinished = meta;
         add(meta);
     }
 
@@ -176,9 +178,15 @@ public final class SnapshotFiles {
         keepNewest(kept);
     }
 
-    /** Deletes all finished snapshots but the newest. */
-    synchronized void dropPrevious() throws IOException {
-        keepNewest(1);
+    /**
+     * Deletes all finished snapshots but the newest. One that came after it is kept until the log
+     * starts beyond it: a new leader may have sent an older one than its predecessor.
+     */
+    synchronized void dropPrevious(long baseIndex) throws IOException {
+        SnapshotMeta last = lastFinished;
+        if (last == null || !last.equals(previous()) || last.index() < baseIndex) {
+            keepNewest(1);
+        }
     }
 
     /** Returns the size of the snapshots that are being written. */

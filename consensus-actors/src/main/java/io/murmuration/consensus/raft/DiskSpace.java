@@ -1,8 +1,9 @@
 package io.murmuration.consensus.raft;
 
 /**
- * The space on the disk of one log, and how it is divided: a third for the newest snapshot, a third
- * for the next one, and the rest for entries.
+ * The space on the disk of one log, and how it is divided: three eighths for the newest snapshot,
+ * as much for the next one, and the rest for entries. The state may take a third, since its history
+ * and its reserves come on top.
  *
  * @param freeBytes that this process may still write there
  * @param takenBytes of the log's segments and snapshots
@@ -14,6 +15,8 @@ public record DiskSpace(long freeBytes, long takenBytes) {
 
     private static final int STATE_PART = 3;
     private static final int SEGMENT_PART = 16;
+    private static final int ENTRY_SEGMENTS = 3;
+    private static final int SNAPSHOT_SEGMENTS = 6;
 
     private long availableBytes() {
         return freeBytes + Math.min(takenBytes, Long.MAX_VALUE - freeBytes);
@@ -34,8 +37,21 @@ public record DiskSpace(long freeBytes, long takenBytes) {
         return availableBytes() / SEGMENT_PART;
     }
 
-    /** Returns whether a snapshot of this size would leave no room for two more segments. */
+    /** Returns the share of the segments, which they may take whatever the next snapshot needs. */
+    public long ofEntries() {
+        return ENTRY_SEGMENTS * segmentBytes();
+    }
+
+    /**
+     * Returns the room to keep for a snapshot that has this size now. Entries that are not applied
+     * yet may let the state grow to its limit.
+     */
+    public long roomFor(long snapshotBytes) {
+        return Math.max(snapshotBytes + segmentBytes(), SNAPSHOT_SEGMENTS * segmentBytes());
+    }
+
+    /** Returns whether the room for a snapshot of this size is about to stop new segments. */
     public boolean isShort(long snapshotBytes) {
-        return freeBytes - 2 * segmentBytes() < snapshotBytes;
+        return freeBytes - segmentBytes() < roomFor(snapshotBytes);
     }
 }

@@ -78,13 +78,15 @@ class FullDiskTest {
     }
 
     @Test
-    void segmentsLeaveRoomForTheNextSnapshotIfThereIsAny() {
+    void segmentsBeyondTheirShareLeaveRoomForTheNextSnapshot() {
         write(3_000);
         disk.freeBytes = 3 * SEGMENT;
         log.keepRoom(3 * SEGMENT - 1);
         assertThatThrownBy(() -> write(3_000)).isInstanceOf(DiskFullException.class);
 
-        log.keepRoom(3 * SEGMENT + 1);
+        log.keepRoom(100 * SEGMENT);
+        assertThatThrownBy(log::sync).isInstanceOf(DiskFullException.class);
+        disk.freeBytes = 11 * SEGMENT;
         log.sync();
 
         assertThat(Logs.all(log)).isEqualTo(written);
@@ -108,6 +110,31 @@ class FullDiskTest {
         assertThat(List.of(files("snapshot"), files("segment"))).containsExactly(1L, 2L);
         assertThat(space.freeBytes()).isGreaterThan(20_000 + SEGMENT);
         assertThat(Logs.open(CrashDisk.of(disk.contents())).lastIndex()).isEqualTo(6);
+    }
+
+    @Test
+    void aLogOpensOnAFullDiskWithASnapshotThatItHasNotInstalled() {
+        write(3_000);
+        Logs.snapshot(log, 50, 2, 100);
+        // A failed write leaves no room in the segment.
+        disk.listener = () -> disk.failure = new IOException(FileErrors.NO_SPACE);
+        assertThatThrownBy(() -> write(100)).isInstanceOf(DiskFullException.class);
+        disk.listener = () -> {};
+        disk.failure = null;
+        disk.freeBytes = 0;
+        assertThatThrownBy(log::sync).isInstanceOf(DiskFullException.class);
+        CrashDisk full = CrashDisk.of(disk.contents());
+        full.freeBytes = 0;
+
+        SegmentedLog again = Logs.open(full);
+
+        assertThat(again.firstIndex()).isEqualTo(51);
+        Entry next = Logs.entry(2, 51, 100);
+        again.append(Logs.append(next));
+        assertThatThrownBy(again::sync).isInstanceOf(DiskFullException.class);
+        full.freeBytes = SEGMENT;
+        again.sync();
+        assertThat(Logs.all(Logs.open(CrashDisk.of(full.contents())))).containsExactly(next);
     }
 
     @Test
