@@ -39,16 +39,24 @@ final class DiskQuota {
         ReplicaSet voters = raft.configuration().voters();
         reported.keySet().removeIf(replica -> !raft.configuration().contains(replica));
         List<Held> disks = new ArrayList<>();
+        List<Held> silent = new ArrayList<>();
         for (int i = 0; i < voters.size(); i++) {
             long voter = voters.at(i);
             Progress peer = raft.tracker().get(voter);
             if (voter == raft.id()) {
                 disks.add(new Held(voter, context.diskHeldBytes()));
-            } else if (peer != null && (peer.isHeard() || !reported.containsKey(voter))) {
+            } else if (peer != null && peer.isHeard()) {
                 disks.add(new Held(voter, reported.getOrDefault(voter, Long.MAX_VALUE)));
+            } else if (reported.containsKey(voter)) {
+                silent.add(new Held(voter, reported.getOrDefault(voter, Long.MAX_VALUE)));
             }
         }
+        int majority = voters.size() / 2 + 1;
+        if (disks.size() < majority) {
+            // What is accepted now will be committed with one of the others.
+            disks.addAll(silent);
+        }
         disks.sort(Comparator.comparingLong(Held::bytes).reversed());
-        return disks.isEmpty() ? new Held(0, Long.MAX_VALUE) : disks.get(Math.min(disks.size() - 1, voters.size() / 2));
+        return disks.size() < majority ? new Held(0, Long.MAX_VALUE) : disks.get(majority - 1);
     }
 }

@@ -229,6 +229,8 @@ final class HeapQuota {
         }
         long state = footprint().takenBytes() + pending + growth.bytes();
         if (isWithin(state, Reserve.NONE)) {
+            // The replicated quota may be that of a voter which this leader has not heard.
+            usesReserve |= !isSure && growth.reserve() != Reserve.NONE;
             return true;
         }
         boolean fits = growth.reserve() != Reserve.NONE && hasReserve(growth.reserve(), growth.bytes(), state);

@@ -107,7 +107,7 @@ final class StoreFootprint implements HeapEstimate {
     private long historyBytes(long heldBytes, long now) {
         long room = heldBytes - takenBytes();
         if (room < 0) {
-            return MIN_HISTORY_BYTES;
+            return Math.min(now, MIN_HISTORY_BYTES);
         }
         long step = Math.max(1, heldBytes / HISTORY_STEPS);
         long most = Math.max(heldBytes / MIN_HISTORY_PART, room / step * step);
