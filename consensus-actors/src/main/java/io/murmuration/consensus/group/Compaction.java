@@ -71,10 +71,15 @@ final class Compaction {
         return Math.min(snapshotIndex, sizes.indexAt(snapshotAtBytes - bytes));
     }
 
-    /** Cuts the log as far as is due. */
-    void cut(boolean isShort) {
+    /**
+     * Cuts the log as far as is due.
+     *
+     * @param arrivedIndex of a leader's snapshot on disk, which may not have been installed
+     */
+    void cut(boolean isShort, long arrivedIndex) {
+        long covered = Math.max(snapshotIndex, Math.min(arrivedIndex, context.state.index()));
         long first = context.raft().firstIndex();
-        long upTo = isShort ? snapshotIndex : dueIndex < first ? 0 : Math.min(dueIndex, neededAfter());
+        long upTo = isShort ? covered : dueIndex < first ? 0 : Math.min(dueIndex, neededAfter());
         if (upTo >= first && upTo <= context.raft().lastIndex()) {
             context.effects.compact(upTo);
             sizes.forget(upTo);

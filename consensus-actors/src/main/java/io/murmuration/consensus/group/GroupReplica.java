@@ -14,6 +14,7 @@ import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.LogStore;
 import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.raft.RaftMessage;
+import io.murmuration.consensus.raft.RaftMessage.Heartbeat;
 import io.murmuration.consensus.raft.RaftMessage.HeartbeatReply;
 import io.murmuration.consensus.raft.RaftMessage.InstallSnapshot;
 import io.murmuration.consensus.raft.RaftMessage.ReadIndex;
@@ -82,6 +83,9 @@ public final class GroupReplica {
     private String noSpace = "";
 
     private boolean diskFull;
+
+    /** Asks the leader for a snapshot in the next turn. */
+    private @Nullable HeartbeatReply stuck;
 
     /**
      * Creates a replica from its log and newest snapshot, with a state machine that does not use
@@ -178,11 +182,15 @@ public final class GroupReplica {
         // An answer would keep a replica from noticing that it was removed.
         boolean removed =
                 message instanceof ReadIndex && !raft().configuration().contains(message.from());
-        if (failure == null && !removed) {
+        if (message instanceof HeartbeatReply reply && reply.isStuck()) {
+            snapshots.offerSmaller(reply.from(), reply.diskBytes());
+        } else if (failure == null && !removed) {
             try {
                 raft().step(message, nowNanos);
                 if (message instanceof RequestVote) {
                     noteSender(message.from());
+                } else if (message instanceof Heartbeat beat && beat.term() > 1 && snapshots.isStuck()) {
+                    stuck = HeartbeatReply.stuck(beat, context.disk.freeBytes());
                 } else if (message instanceof HeartbeatReply reply) {
                     requestDispatcher.quota.reported(reply.from(), reply.heldBytes());
                     requestDispatcher.quota.disks.reported(reply.from(), reply.diskBytes());
@@ -226,10 +234,14 @@ public final class GroupReplica {
     }
 
     /**
-     * The leader sends a snapshot of this size. Returns false if the heap does not hold it; the
-     * replica then stops in the next turn.
+     * The leader sends a snapshot of this size. Returns false if its parts are to be ignored: while
+     * an earlier one waits for the log, or if the heap does not hold it. The replica then stops in
+     * the next turn.
      */
     public boolean snapshotOffered(SnapshotMeta meta, long bytes) {
+        if (installer.awaitsFile()) {
+            return false;
+        }
         try {
             installer.checkHeap(meta, bytes);
             snapshots.receives(bytes);
@@ -260,12 +272,13 @@ public final class GroupReplica {
 
     /** The transfer of a snapshot has ended. */
     public void snapshotSent(long peer, boolean arrived) {
-        snapshots.sent(peer);
+        snapshots.sent(peer, arrived);
         raft().reportSnapshot(peer, arrived);
     }
 
     /** A snapshot of the leader has been received completely. */
     public void snapshotArrived(InstallSnapshot install, long nowNanos) {
+        snapshots.arrived(install.snapshot());
         receive(install, nowNanos);
         if (comparison.needs(install.snapshot())) {
             installer.expect(install.snapshot().index());
@@ -387,6 +400,17 @@ public final class GroupReplica {
 
     /** Sends clients away while the log waits for space that a snapshot does not bring. */
     private void checkDisk() {
+        if (stuck != null) {
+            effects.send(stuck);
+            stuck = null;
+        }
+        if (!noSpace.isEmpty() && installer.awaitsFile()) {
+            // The core has dropped its entries for a snapshot, whose record waits for their space.
+            long upTo = Math.min(state.index(), Math.min(log.lastIndex(), raft().firstIndex() - 1));
+            if (upTo >= log.firstIndex()) {
+                effects.compact(upTo);
+            }
+        }
         if (diskFull && noSpace.isEmpty()) {
             diskFull = false;
             effects.publish(new GroupEvent.DiskFreed());

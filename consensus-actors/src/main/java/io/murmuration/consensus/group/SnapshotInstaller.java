@@ -21,6 +21,7 @@ final class SnapshotInstaller {
     private final ReplicaContext context;
     private final WorkBudget effort = new WorkBudget(0);
     private long expected;
+    private boolean awaitsFile;
     private long totalBytes;
     private long readBytes;
     private @Nullable SnapshotMeta stored;
@@ -62,6 +63,12 @@ final class SnapshotInstaller {
     /** A snapshot up to this index will replace the log and all earlier snapshots. */
     void expect(long index) {
         expected = index;
+        awaitsFile = true;
+    }
+
+    /** Returns whether the expected snapshot is not opened yet: a newer one would delete it. */
+    boolean awaitsFile() {
+        return awaitsFile;
     }
 
     /** A snapshot has been stored durably as the new start of the log. */
@@ -122,6 +129,7 @@ final class SnapshotInstaller {
             // If several snapshots arrived at once, only the last one is certainly on disk.
             totalBytes = context.effects.snapshotBytes(next);
             checkHeap(next, totalBytes);
+            awaitsFile = false;
             reading = next;
             readBytes = 0;
             discardLargeState();

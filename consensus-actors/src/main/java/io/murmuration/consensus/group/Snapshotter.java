@@ -4,6 +4,7 @@ import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.raft.RaftMessage.InstallSnapshot;
 import io.murmuration.consensus.raft.Role;
 import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.raft.SnapshotSender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -21,10 +22,13 @@ final class Snapshotter {
     /** A state of up to this size costs so little that only the settings space its snapshots. */
     private static final long SMALL_BYTES = 1 << 20;
 
+    /** A state has shrunk if it has lost one part in {@value} since the last snapshot. */
+    private static final int SHRUNK_PART = 10;
+
     private final ReplicaContext context;
     private final Compaction compaction;
     private final List<Long> refused = new ArrayList<>();
-    /** Replicas with a wrong state, each with the lowest index that its new snapshot may have. */
+    /** Replicas with a wrong or too large state, each with the lowest index of its new snapshot. */
     private final TreeMap<Long, Long> wrong = new TreeMap<>();
 
     private final TreeSet<Long> sending = new TreeSet<>();
@@ -36,6 +40,14 @@ final class Snapshotter {
     private long lastSizeBytes;
     /** The size of the leader's snapshot that is being received; 0 = none. */
     private long incomingBytes;
+
+    private int ticksSincePart;
+
+    /** The index of the last snapshot that has arrived from a leader. */
+    private long arrivedIndex;
+
+    /** Whether the disk has had no room for a snapshot since the last one failed. */
+    private boolean lackedRoom;
 
     private long roomBytes;
     private boolean logWaits;
@@ -74,6 +86,26 @@ final class Snapshotter {
     /** The leader sends a snapshot of this size. */
     void receives(long bytes) {
         incomingBytes = bytes;
+        ticksSincePart = 0;
+    }
+
+    /** A snapshot of the leader is on disk, whether or not it will be installed. */
+    void arrived(SnapshotMeta meta) {
+        incomingBytes = 0;
+        arrivedIndex = Math.max(arrivedIndex, meta.index());
+    }
+
+    /** Returns whether the log waits for a snapshot of this replica that has no room. */
+    boolean isStuck() {
+        return logWaits && failures > 0 && lackedRoom && hasUncovered();
+    }
+
+    private boolean hasRoom() {
+        return context.disk.freeBytes() >= context.state.machine().sizeBytes();
+    }
+
+    private boolean hasUncovered() {
+        return context.state.index() > Math.max(lastIndex, arrivedIndex);
     }
 
     /** Sets whether the log waits for space on the disk. */
@@ -83,7 +115,7 @@ final class Snapshotter {
 
     /** Returns whether a snapshot that may free space is being written, or about to be. */
     boolean isMakingRoom() {
-        return failures == 0 && (underWay || context.state.index() > lastIndex);
+        return failures <= (hasRoom() ? 1 : 0) && (underWay || context.state.index() > lastIndex);
     }
 
     /** Returns the disk space that the next snapshot takes at most. */
@@ -104,6 +136,7 @@ final class Snapshotter {
     /** Counts the bytes of log entries that were applied. */
     void applied(long bytes) {
         compaction.applied(bytes);
+        keepRoom();
     }
 
     /** Sends a snapshot, or takes a new one if the receiver is not in its configuration. */
@@ -126,6 +159,18 @@ final class Snapshotter {
         }
     }
 
+    /**
+     * A replica has no room for its own state. It can skip to the present one if that has become
+     * small enough.
+     */
+    void offerSmaller(long peer, long freeBytes) {
+        if (context.state.machine().sizeBytes() < freeBytes
+                && context.raft().configuration().contains(peer)
+                && !sending.contains(peer)) {
+            wrong.putIfAbsent(peer, context.state.index());
+        }
+    }
+
     private void sendNewest() {
         Raft raft = context.raft();
         if (raft.role() != Role.LEADER) {
@@ -143,8 +188,10 @@ final class Snapshotter {
     }
 
     /** The transfer of a snapshot has ended. */
-    void sent(long peer) {
+    void sent(long peer, boolean arrived) {
         sending.remove(peer);
+        // The peer may have room only for the present state.
+        requested |= !arrived && context.state.machine().sizeBytes() < lastSizeBytes - lastSizeBytes / SHRUNK_PART;
     }
 
     /** Requests a new snapshot, so that the entries before it need not be applied again. */
@@ -162,12 +209,22 @@ final class Snapshotter {
 
     void tick() {
         ticksSinceWritten++;
-        if (ticksToRetry > 0) {
-            ticksToRetry--;
+        boolean hasRoom = hasRoom();
+        ticksToRetry = lackedRoom && hasRoom ? 0 : Math.max(0, ticksToRetry - 1);
+        lackedRoom = failures > 0 && !hasRoom;
+        if (incomingBytes > 0 && ++ticksSincePart > SnapshotSender.Pace.DEFAULT.patienceTicks()) {
+            incomingBytes = 0;
         }
-        compaction.cut(isShort());
+        compaction.cut(isShort(), arrivedIndex);
+        keepRoom();
+        if (!wrong.isEmpty()) {
+            sendNewest();
+        }
+    }
+
+    private void keepRoom() {
         // Without new entries another snapshot frees nothing, so the log may take its space.
-        long room = underWay || context.state.index() > lastIndex ? nextBytes() : incomingBytes;
+        long room = underWay || hasUncovered() ? Math.max(1, nextBytes()) : incomingBytes;
         if (room != roomBytes) {
             roomBytes = room;
             context.effects.keepRoom(room);
@@ -213,7 +270,8 @@ final class Snapshotter {
     }
 
     private boolean needsRoom() {
-        return logWaits || (compaction.uncoveredBytes() >= context.disk.segmentBytes() && isShort());
+        return hasUncovered()
+                && (logWaits || (compaction.uncoveredBytes() >= context.disk.segmentBytes() && isShort()));
     }
 
     /** Returns whether the last snapshot keeps too much former state in memory. */
@@ -230,11 +288,12 @@ final class Snapshotter {
             failures = 0;
             ticksSinceWritten = 0;
             compaction.covered(meta.index(), takenAtBytes);
-            compaction.cut(isShort());
+            compaction.cut(isShort(), arrivedIndex);
         } else {
             lastIndex = newest == null ? 0 : newest.index();
             failures++;
-            ticksToRetry = 20 * Math.min(failures, 30);
+            // The log may not have deleted yet what the snapshot before has made needless.
+            ticksToRetry = failures == 1 && isShort() ? 4 : 20 * Math.min(failures, 30);
         }
         ended();
     }

@@ -97,6 +97,20 @@ public sealed interface RaftMessage {
             this(from, to, term, round, 0, 0);
         }
 
+        /**
+         * Returns the reply of a replica whose disk has no room for a snapshot of its state, but
+         * for one of {@code freeBytes}. It confirms nothing: its term is older than the leader's,
+         * so the Raft core of every release ignores it.
+         */
+        public static HeartbeatReply stuck(Heartbeat beat, long freeBytes) {
+            return new HeartbeatReply(beat.to(), beat.from(), beat.term() - 1, -1, 0, freeBytes);
+        }
+
+        /** Returns whether it was made by {@link #stuck}. */
+        public boolean isStuck() {
+            return round == -1;
+        }
+
         /** Returns the same reply with what heap and disk hold. */
         public HeartbeatReply holding(long inHeap, long onDisk) {
             return new HeartbeatReply(from, to, term, round, inHeap, onDisk);

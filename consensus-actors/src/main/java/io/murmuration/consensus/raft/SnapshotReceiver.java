@@ -28,6 +28,7 @@ public final class SnapshotReceiver {
     private final long maxBytes;
     private @Nullable SnapshotChunk current;
     private long held;
+    private int idleTicks;
 
     /**
      * @param id of this replica
@@ -46,6 +47,7 @@ public final class SnapshotReceiver {
                 || isOutdated(chunk)) {
             return null;
         }
+        idleTicks = 0;
         boolean begin = false;
         if (current == null || !isSame(current, chunk)) {
             current = chunk;
@@ -80,6 +82,18 @@ public final class SnapshotReceiver {
                 && one.term() == other.term()
                 && one.totalBytes() == other.totalBytes()
                 && one.snapshot().equals(other.snapshot());
+    }
+
+    /**
+     * Handles a tick. Returns true if the sender has given up: the caller then deletes the parts,
+     * which take the room of the replica's own snapshots.
+     */
+    public boolean tick(SnapshotSender.Pace pace) {
+        boolean abandoned = current != null && held < current.totalBytes() && ++idleTicks > pace.patienceTicks();
+        if (abandoned) {
+            drop();
+        }
+        return abandoned;
     }
 
     /** Drops the parts received so far, as they could not be written or were damaged. */

@@ -42,6 +42,9 @@ public final class SnapshotSender {
     /** The part to read and send next. */
     public record Range(long offset, int length) {}
 
+    /** A peer that loses all parts more often than this probably has no room for them. */
+    private static final int MAX_RESTARTS = 2;
+
     private final Pace pace;
     private final InstallSnapshot announced;
     private final long totalBytes;
@@ -49,6 +52,7 @@ public final class SnapshotSender {
     private long wanted;
     private long budget;
     private int idleTicks;
+    private int restarts;
     private int sinceResend;
     private boolean started;
     private boolean complete;
@@ -116,6 +120,7 @@ public final class SnapshotSender {
         if (reply.wantOffset() < wanted) {
             // The peer has lost parts, as by a restart: continue from there.
             sent = reply.wantOffset();
+            failed = reply.wantOffset() == 0 && ++restarts > MAX_RESTARTS;
         }
         wanted = reply.wantOffset();
         complete |= isAllSent() && wanted == totalBytes;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Reads and writes snapshot files, on a dispatcher for blocking work. */
 final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
 
-    sealed interface Command permits Write, Open, Read, Close, WritePart {}
+    sealed interface Command permits Write, Open, Read, Close, WritePart, Discard {}
 
     /** Writes a snapshot of this replica; answered by {@link Written}. */
     record Write(SnapshotMeta meta, Chunks content) implements Command {}
@@ -42,6 +42,9 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
 
     /** Writes a part that arrived; answered by {@link PartWritten}. */
     record WritePart(SnapshotReceiver.Step step, SnapshotChunk chunk) implements Command {}
+
+    /** Deletes the parts that have arrived: no more will follow. */
+    record Discard() implements Command {}
 
     /** @param problem empty if it is on disk */
     record Written(SnapshotMeta meta, String problem) implements RaftActor.Command {}
@@ -83,6 +86,7 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
                 .onMessage(Read.class, this::onRead)
                 .onMessage(Close.class, this::onClose)
                 .onMessage(WritePart.class, this::onReceive)
+                .onMessage(Discard.class, discard -> onDiscard())
                 .onSignal(PostStop.class, signal -> onPostStop())
                 .build();
     }
@@ -175,6 +179,11 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
             written = false;
         }
         owner.tell(new PartWritten(step, written));
+        return this;
+    }
+
+    private Behavior<Command> onDiscard() {
+        discardIncoming();
         return this;
     }
 

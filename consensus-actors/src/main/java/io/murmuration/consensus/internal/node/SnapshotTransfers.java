@@ -93,6 +93,9 @@ final class SnapshotTransfers {
     }
 
     void tick() {
+        if (receiver.tick(pace)) {
+            files.tell(new SnapshotActor.Discard());
+        }
         for (long peer : List.copyOf(senders.keySet())) {
             SnapshotSender sender = senders.get(peer);
             if (sender != null) {
