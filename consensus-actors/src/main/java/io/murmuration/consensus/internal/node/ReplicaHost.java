@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import java.util.concurrent.Executor;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
@@ -95,7 +96,10 @@ final class ReplicaHost {
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
     /** The groups of applications that are to run here, started or not. */
     private final Map<String, Replicated<?, ?>> wantedGroups = new TreeMap<>();
-    /** Groups that could not be started yet, each with the reasons that were logged. */
+    /** The groups whose logs another thread opens. */
+ private final Set<String> opening = new TreeSet<>();
+
+ /** Groups that could not be started yet, each with the reasons that were logged. */
     private final Set<String> loggedReasons = new TreeSet<>();
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
     private volatile Map<Long, String> located = Map.of();
@@ -251,35 +255,36 @@ final class ReplicaHost {
                         self.tell(new BootstrapDecided<>(replicated, founding, failure)));
     }
 
-    private <C, R> void launch(Replicated<C, R> replicated, GroupBootstrap founding) {
+    /** Opens or creates the log of an application's group; on any thread. */
+    private Opened open(Replicated<?, ?> replicated, GroupBootstrap founding, ActorRef<CoordinationActor.Command> self) {
         String name = replicated.name();
-        boolean begins;
-        SegmentedLog log;
         try {
-            begins = !logs.exists(name);
-            log = logs.host(name, clusterId, self(replicaId), founding);
+            boolean begins = !logs.exists(name);
+            return new Opened(name, replicated, logs.host(name, clusterId, self(replicaId), founding), begins);
         } catch (DamagedLogException damaged) {
-            setAside(name, String.valueOf(damaged.getMessage()));
-            begins = true;
-            log = logs.makeAnother(name, clusterId);
+            String why = setAside(name, String.valueOf(damaged.getMessage()));
+            self.tell(new ReplicaHostCommand.Continue(() -> publish.accept(new CoordinationEvent.Waiting(why))));
+            return new Opened(name, replicated, logs.makeAnother(name, clusterId), true);
         }
-        long replica = log.recovery().identity().replicaId();
-        launch(new Opened(name, replicated, log, begins), (wal, effects) -> {
+    }
+
+    private <C, R> void launch(Replicated<C, R> replicated, Opened opened) {
+        long replica = opened.log().recovery().identity().replicaId();
+        launch(opened, (wal, effects) -> {
             SessionTable sessions = new SessionTable();
             Surroundings runtime = Surroundings.of(context.getSystem());
             StateMachine machine = new ApplicationMachine<>(replicated, runtime::nowNanos);
             return new GroupReplica(
-                    groupSettings(name, replica),
+                    groupSettings(replicated.name(), replica),
                     new GroupReplica.Parts(machine, sessions, WatchService.none(effects)),
                     wal,
                     effects);
         });
     }
 
-    private void setAside(String group, String reason) {
+    private String setAside(String group, String reason) {
         String why = logs.setAside(group, reason);
-        LOG.error("log set aside: group={} reason={}", group, why);
-        publish.accept(new CoordinationEvent.Waiting(why));
+        LOG.error("log set aside: group={} reason={}", group, why); return why;
     }
 
     /**
@@ -359,8 +364,7 @@ final class ReplicaHost {
             publish.accept(saved.event());
         } else if (command instanceof ReplicaStopped gone) {
             onReplicaStopped(gone.group(), gone.why());
-        } else if (command instanceof ReplicaHostCommand.Outgrown decided) {
-            onOutgrown(decided.isOut());
+        } else if (command instanceof ReplicaHostCommand.Continue next) { next.work().run();
         } else if (command instanceof Retired retired) {
             onRetired(retired);
         } else if (command instanceof ActorStopped ended) {
@@ -477,20 +481,35 @@ final class ReplicaHost {
         context.scheduleOnce(PAUSE, node(), new CoordinationActor.Host(replicated));
     }
 
+    /** Opening a log takes many syncs, for which the other replicas of this thread cannot wait. */
     private <C, R> void tryLaunch(Replicated<C, R> replicated, GroupBootstrap founding) {
         String name = replicated.name();
-        if (replicas.containsKey(GroupId.of(name)) || !isRunning() || released) {
+        if (replicas.containsKey(GroupId.of(name)) || !isRunning() || released || !opening.add(name)) {
             return;
         }
-        try {
-            launch(replicated, founding);
-            if (founding.founder() == replicaId && !founding.begun()) {
-                GroupBootstrap.begun(storeCalls(), name, replicaId)
-                        .whenComplete((done, failure) -> LOG.debug("group bootstrapped: group={}", name));
+        ActorRef<CoordinationActor.Command> self = node();
+        Executor aside = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+        CompletionStage<Opened> log = CompletableFuture.supplyAsync(() -> directory.whileOpen(() -> open(replicated, founding, self)), aside);
+        log.whenComplete((opened, failure) -> self.tell(new ReplicaHostCommand.Continue(() -> {
+            opening.remove(name);
+            if (opened != null) {
+                onOpened(replicated, founding, opened);
+            } else {
+                publish.accept(new CoordinationEvent.Stopped("group '" + name + "' cannot run on this node: " + Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
             }
-        } catch (LogException e) {
-            publish.accept(
-                    new CoordinationEvent.Stopped("group '" + name + "' cannot run on this node: " + e.getMessage()));
+            endIfEmpty();
+        })));
+    }
+
+    private <C, R> void onOpened(Replicated<C, R> replicated, GroupBootstrap founding, Opened opened) {
+        if (!isRunning() || released) {
+            opened.log().close();
+            return;
+        }
+        launch(replicated, opened);
+        if (founding.founder() == replicaId && !founding.begun()) {
+            GroupBootstrap.begun(storeCalls(), opened.group(), replicaId)
+                    .whenComplete((done, failure) -> LOG.debug("group bootstrapped: group={}", opened.group()));
         }
     }
 
@@ -571,7 +590,7 @@ final class ReplicaHost {
             context.stop(gone.autopilot);
         }
         if (gone != null && gone.replicated != null && !gone.outdated.isEmpty() && whenStopped == null) {
-            setAside(gone.name, gone.outdated);
+            publish.accept(new CoordinationEvent.Waiting(setAside(gone.name, gone.outdated)));
             node().tell(new CoordinationActor.Host(gone.replicated));
         }
         endIfEmpty();
@@ -664,7 +683,7 @@ final class ReplicaHost {
             Timing timing = Timing.of(context.getSystem());
             CompletionStage<Boolean> out =
                     new OutgrownLearner(new GroupAdmin(storeCalls()), store.replica, timing, () -> !closing).remove();
-            out.thenAccept(isOut -> self.tell(new ReplicaHostCommand.Outgrown(isOut)));
+            out.thenAccept(isOut -> self.tell(new ReplicaHostCommand.Continue(() -> onOutgrown(isOut))));
         }
     }
 
@@ -879,7 +898,7 @@ final class ReplicaHost {
 
     private void endIfEmpty() {
         Runnable then = whenStopped;
-        if (then != null && replicas.isEmpty()) {
+        if (then != null && replicas.isEmpty() && opening.isEmpty()) {
             whenStopped = null;
             then.run();
         }

@@ -17,7 +17,7 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
                 ReplicaHostCommand.AdmissionAnswered,
                 ReplicaHostCommand.AutopilotPublished,
                 ReplicaHostCommand.ReplicaStopped,
-                ReplicaHostCommand.Outgrown,
+                ReplicaHostCommand.Continue,
                 ReplicaHostCommand.ActorStopped,
                 ReplicaHostCommand.Retired,
                 ReplicaHostCommand.HandOverTimedOut,
@@ -53,8 +53,8 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
     /** A replica has stopped taking part. */
     record ReplicaStopped(String group, String why) implements ReplicaHostCommand {}
 
-    /** A learner whose heap is too small is out of its group, or has turned out to be a voter. */
-    record Outgrown(boolean isOut) implements ReplicaHostCommand {}
+    /** Work that another thread has begun goes on in the actor. */
+ record Continue(Runnable work) implements ReplicaHostCommand {}
 
     /** The actor of a replica has stopped. */
     record ActorStopped(String group) implements ReplicaHostCommand {}
