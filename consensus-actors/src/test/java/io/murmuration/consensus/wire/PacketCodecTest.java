@@ -84,6 +84,15 @@ class PacketCodecTest {
         }
     }
 
+    @Test
+    void aHeartbeatReplyHasWhatHeapAndDiskHoldEvenIfOneIsUnknown() {
+        for (long heap : new long[] {0, 20_000_000}) {
+            Packet reply = new Packet.ToReplica(1, new RaftMessage.HeartbeatReply(1, 2, 5, 9, heap, 7_000));
+
+            assertThat(codec.decode(ByteBuffer.wrap(encode(reply)))).isEqualTo(reply);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void bytesThatANewerReleaseAppendsAreSkipped(long seed) {

@@ -85,7 +85,7 @@ final class RandomPackets {
                 append(from, to, term),
                 new RaftMessage.AppendReply(from, to, term, count(), flag(), count(), count()),
                 new RaftMessage.Heartbeat(from, to, term, count(), count(), count()),
-                new RaftMessage.HeartbeatReply(from, to, term, count()).holding(count(), count()),
+                new RaftMessage.HeartbeatReply(from, to, term, count()),
                 new RaftMessage.RequestVote(from, to, term, count(), count(), flag(), flag()),
                 new RaftMessage.VoteReply(from, to, term, flag(), flag(), count(), count()),
                 new RaftMessage.InstallSnapshot(from, to, term, snapshot()),
