@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             SimulateRaftCommand.class,
             SimulateStackCommand.class,
             SimulateDeploymentsCommand.class,
+            SimulateSpaceCommand.class,
             SimulateScenarioCommand.class,
             SimulateAlgorithmsCommand.class,
             SimulateCompareCommand.class

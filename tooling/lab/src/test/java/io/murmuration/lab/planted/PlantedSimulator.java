@@ -10,6 +10,7 @@ final class PlantedSimulator {
     private static final String RAFT = "io.murmuration.lab.raft.RaftSeeds";
     private static final String STACK = "io.murmuration.lab.stack.StackSeeds";
     private static final String DEPLOYMENTS = "io.murmuration.lab.deploy.DeploySeeds";
+    private static final String SPACE = "io.murmuration.lab.space.SpaceSeeds";
     private static final String MODELS = "io.murmuration.lab.compare.AlgorithmSeeds";
 
     private final SeedSimulator simulator;
@@ -37,6 +38,11 @@ final class PlantedSimulator {
     /** Returns that of deployments. */
     static PlantedSimulator ofDeploymentsWith(Sources sources, Bug bug) {
         return new PlantedSimulator(DEPLOYMENTS, MemoryCompiler.compile(sources.with(bug)));
+    }
+
+    /** Returns that of finite disks and heaps. */
+    static PlantedSimulator ofSpaceWith(Sources sources, Bug bug) {
+        return new PlantedSimulator(SPACE, MemoryCompiler.compile(sources.with(bug)));
     }
 
     /** Returns that of the model which the bug names as its pitfall. */

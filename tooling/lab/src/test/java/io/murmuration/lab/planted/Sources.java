@@ -27,6 +27,7 @@ final class Sources {
             "io.murmuration.lab.deploy.",
             "io.murmuration.lab.model.",
             "io.murmuration.lab.raft.",
+            "io.murmuration.lab.space.",
             "io.murmuration.lab.stack.",
             "io.murmuration.testkit.history.");
 
