@@ -97,7 +97,8 @@ final class Snapshotter {
 
     /** Returns whether the log waits for a snapshot of this replica that has no room. */
     boolean isStuck() {
-        return logWaits && failures > 0 && lackedRoom && hasUncovered();
+        // A snapshot also has sessions and headers, which the size of the state leaves out.
+        return logWaits && failures > (lackedRoom ? 0 : 1) && hasUncovered();
     }
 
     private boolean hasRoom() {
