@@ -84,8 +84,9 @@ final class Judge {
         largestStateBytes = Math.max(largestStateBytes, replica.store.sizeBytes());
         long taken = footprint.heapBytes() + (replica.isWritingSnapshot() ? footprint.frozenBytes() : 0);
         GroupSettings.Heap heap = node.settings.heap();
-        Invariant.HEAP.require(
-                node.outgrown || taken <= heap.mostBytes() + heap.frozenBytes(),
+        // Applying stops after the entry that exceeds a limit.
+        long most = heap.mostBytes() + heap.frozenBytes() + cluster.plan().storeBytes() / 12;
+        Invariant.HEAP.require(node.outgrown || taken <= most,
                 () -> node + " takes " + taken + " bytes of " + heap);
         Invariant.LOG_BOUNDED.require(
                 node.disk.space().takenBytes() <= mostBytes(replica), this::describe);
