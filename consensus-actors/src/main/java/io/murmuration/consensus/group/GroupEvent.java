@@ -82,7 +82,11 @@ public sealed interface GroupEvent {
     record DecommissionRequested(long origin, long id) implements GroupEvent {}
 
     /** The log waits for space, and the replica refuses requests until {@link DiskFreed}. */
-    record DiskFull(String why) implements GroupEvent {}
+    record DiskFull(String why) implements GroupEvent {
+
+        /** Part of each refusal meanwhile. */
+        public static final String WORDS = "its disk is full";
+    }
 
     /** The log is written again. */
     record DiskFreed() implements GroupEvent {}

@@ -416,7 +416,7 @@ public final class GroupReplica {
             effects.publish(new GroupEvent.DiskFreed());
         } else if (!diskFull && !noSpace.isEmpty() && !snapshots.isMakingRoom() && !mayHaveMadeRoom()) {
             diskFull = true;
-            String why = "its disk is full (" + noSpace + "): free space there, and it goes on by itself";
+            String why = GroupEvent.DiskFull.WORDS + " (" + noSpace + "): free space there, and it goes on by itself";
             context.stop(why);
             requestDispatcher.commands.stop();
             watches.moveAway(why);

@@ -30,6 +30,9 @@ final class ReplicaContext {
     /** As it was measured last. */
     DiskSpace disk = DiskSpace.UNLIMITED;
 
+    /** The space that a snapshot has, if the log has freed all that it can and is still short. */
+    long snapshotRoomBytes = Long.MAX_VALUE;
+
     private @Nullable Raft raft;
     private long nowNanos;
     private long wallMillis;
@@ -66,7 +69,7 @@ final class ReplicaContext {
 
     /** Returns how much state the own disk holds. */
     long diskHeldBytes() {
-        return disk.equals(DiskSpace.UNLIMITED) ? Long.MAX_VALUE : disk.heldBytes();
+        return disk.equals(DiskSpace.UNLIMITED) ? Long.MAX_VALUE : disk.heldBytes(snapshotRoomBytes);
     }
 
     boolean hasBegun() {

@@ -22,6 +22,9 @@ final class Snapshotter {
     /** A state of up to this size costs so little that only the settings space its snapshots. */
     private static final long SMALL_BYTES = 1 << 20;
 
+    /** Within this time a log that is short of space has deleted what it can do without. */
+    private static final int CLEANING_TICKS = 25;
+
     /** A state has shrunk if it has lost one part in {@value} since the last snapshot. */
     private static final int SHRUNK_PART = 10;
 
@@ -42,6 +45,7 @@ final class Snapshotter {
     private long incomingBytes;
 
     private int ticksSincePart;
+    private long shortTicks;
 
     /** The index of the last snapshot that has arrived from a leader. */
     private long arrivedIndex;
@@ -218,8 +222,22 @@ final class Snapshotter {
         }
         compaction.cut(isShort(), arrivedIndex);
         keepRoom();
+        noteRoom();
         if (!wrong.isEmpty()) {
             sendNewest();
+        }
+    }
+
+    /**
+     * Another program or an earlier release may have left the log more than its share. The state
+     * must then fit what is free, as only a snapshot lets the log be cut.
+     */
+    private void noteRoom() {
+        shortTicks = isShort() && !underWay && incomingBytes == 0 ? shortTicks + 1 : 0;
+        if (!isShort()) {
+            context.snapshotRoomBytes = Long.MAX_VALUE;
+        } else if (shortTicks > CLEANING_TICKS || failures > 1) {
+            context.snapshotRoomBytes = underWay ? context.snapshotRoomBytes : context.disk.freeBytes();
         }
     }
 

@@ -33,6 +33,13 @@ public final class FileErrors {
         }
     }
 
+    /** Returns whether this error, or one of its causes, is lack of space on a disk. */
+    public static boolean isFull(Throwable error) {
+        return (error instanceof LogRefusedException refused && refused.reason() == LogRefusedException.Reason.NO_SPACE)
+                || String.valueOf(error.getMessage()).contains(NO_SPACE)
+                || (error.getCause() != null && isFull(error.getCause()));
+    }
+
     /** Returns the file, if it is known, and the reason. */
     public static String text(IOException error) {
         if (!(error instanceof FileSystemException at) || at.getReason() != null) {

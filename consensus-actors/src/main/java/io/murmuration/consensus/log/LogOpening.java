@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogOpening {
 
+    /** The free space that a new log asks for. */
+    private static final long LEAST_BYTES = 16 << 20;
+
     final Disk disk;
     final LogSettings settings;
     final IdentityFile identity;
@@ -43,7 +46,7 @@ final class LogOpening {
                 throw refused(disk, Reason.NOT_EMPTY, "the directory already contains a log: open it");
             }
             refuseUnlessLeftover(disk, names);
-            refuseUnlessUsable(disk, 2L * settings.segmentBytes());
+            refuseUnlessUsable(disk, Math.min(LEAST_BYTES, 2L * settings.segmentBytes()));
             lock(disk);
             for (String name : names) {
                 if (!name.equals(FileNames.LOCK)) {

@@ -25,9 +25,11 @@ public record DiskSpace(long freeBytes, long takenBytes) {
     /**
      * Returns the size of the largest state that the disk holds, at least 1. It changes in steps,
      * since other programs change the free space all the time.
+     *
+     * @param roomBytes the most that the next snapshot can take; the state leaves a ninth of it
      */
-    public long heldBytes() {
-        long exact = Math.max(1, availableBytes() / STATE_PART);
+    public long heldBytes(long roomBytes) {
+        long exact = Math.max(1, Math.min(availableBytes() / STATE_PART, roomBytes / 9 * 8));
         long step = Math.max(1, Long.highestOneBit(exact) / 16);
         return exact / step * step;
     }

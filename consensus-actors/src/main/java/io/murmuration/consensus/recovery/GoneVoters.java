@@ -31,6 +31,7 @@ public final class GoneVoters {
     private static final String DIED = "died";
     private static final String ENDED = "does not run";
     private static final String EMPTIED = "runs again without its data";
+    private static final String FULL = "has a full disk";
     private static final String SILENT = "does not answer";
 
     /** A voter that runs may only be busy, so it is gone when it has missed this many surveys. */
@@ -50,6 +51,7 @@ public final class GoneVoters {
 
     private final long cluster;
     private List<ReplicaAddress> voters = List.of();
+    private List<String> full = List.of();
     private long knownAtIndex;
     private @Nullable MembershipView view;
     /** The voters without which no majority answers; empty while one does. */
@@ -146,7 +148,15 @@ public final class GoneVoters {
         gone = lost ? missing : List.of();
     }
 
+    /** Notes the endpoints that have answered the last survey that they wait for space. */
+    public void haveFullDisks(List<String> endpoints) {
+        full = List.copyOf(endpoints);
+    }
+
     private String fateOf(ReplicaAddress voter) {
+        if (full.contains(endpointOf(voter))) {
+            return FULL;
+        }
         String ended = met.contains(voter.replica()) ? DIED : ENDED;
         return fates.getOrDefault(voter.replica(), refusing.contains(voter.replica()) ? ended : SILENT);
     }
@@ -193,6 +203,10 @@ public final class GoneVoters {
         for (ReplicaAddress voter : gone) {
             String name = voter.node().isEmpty() ? "replica " + Long.toHexString(voter.replica()) : voter.node();
             each.add(name + " " + fateOf(voter));
+        }
+        if (gone.stream().anyMatch(voter -> fateOf(voter).equals(FULL))) {
+            return "the store has no majority that can write (" + String.join(", ", each)
+                    + "). Free space on the disks; the voters then go on by themselves";
         }
         String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
         String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";

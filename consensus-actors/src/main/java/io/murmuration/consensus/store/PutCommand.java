@@ -57,7 +57,7 @@ final class PutCommand implements StoreCommand {
 
     /** Returns by how much the state grows when a key is set. */
     static long stateBytes(@Nullable Version before, Bytes key, int valueBytes, long session, boolean overfull) {
-        if (before == null || overfull) {
+        if (before == null || (overfull && valueBytes > before.valueBytes() / 2)) {
             return Growth.ofKey(key.size(), valueBytes, session != 0);
         }
         boolean isBoundNow = session != 0 && before.session == 0;

@@ -111,6 +111,20 @@ class GroupSpaceTest {
     }
 
     @Test
+    void aStateMustFitWhatIsFreeWhileItsLogTakesMostOfTheDisk() {
+        Cluster cluster = cluster(1, 100_000, 0);
+        Node only = cluster.leader();
+        only.replica.diskHas(new DiskSpace(100_000, 900_000));
+        cluster.ticks(40);
+        assertThat(cluster.add(only, 100_000)).isInstanceOf(Response.Failed.class);
+
+        only.replica.diskHas(new DiskSpace(900_000, 100_000));
+        cluster.ticks(2);
+
+        assertThat(Cluster.number(cluster.add(only, 100_000))).isEqualTo(100_000);
+    }
+
+    @Test
     void aReplicaRefusesASnapshotThatItsHeapDoesNotHold() {
         Cluster cluster = cluster(1, 100_000, 0);
         Node learner = cluster.newcomer(2);

@@ -30,8 +30,10 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.bootstrap.TransientBootstrap;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
 import io.murmuration.consensus.log.DamagedLogException;
+import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.session.SessionOwner;
@@ -48,10 +50,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -137,6 +137,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationActor.class);
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration SPACE_PAUSE = Duration.ofSeconds(5);
 
     public static Behavior<Command> create(
             CoordinationSettings settings, ActorRef<ClientActor.Command> client, Premises environment) {
@@ -152,7 +153,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final Membership membership;
     private final ObservedMembers observed;
     private final NodeRecovery recovery;
-    private final Set<ListenerQueue> listeners = new LinkedHashSet<>();
+    private final NodeListeners listeners = new NodeListeners();
     private final List<CompletableFuture<Joined>> waitingForStart = new ArrayList<>();
     private final List<Replicated<?, ?>> pendingGroups = new ArrayList<>();
     /** Results for {@link Bootstrap}, delivered after its current call has returned. */
@@ -167,7 +168,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable ReplicaHost replicaHost;
     private @Nullable Joined joined;
     /** Told to listeners that come later; null while consensus runs. */
-    private @Nullable Stopped stopped;
 
     /** Only of a transient node. */
     private @Nullable TransientNode transientNode;
@@ -277,11 +277,14 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                         getContext().messageAdapter(MembershipUpdate.class, Viewed::new)));
         observed.start(getContext().getSelf());
         wantTick();
-        if (settings.role() == CoordinationSettings.Role.CLIENT) {
-            return;
+        if (settings.role() == CoordinationSettings.Role.VOTER) {
+            open();
         }
+    }
+
+    private void open() {
         try {
-            NodeDirectory own = environment.directory();
+            NodeDirectory own = directory == null ? environment.directory() : directory;
             directory = own;
             own.usedBy(membership.settings().name());
             if (settings.isTransient()) {
@@ -293,7 +296,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                     getContext().getExecutionContext(),
                     new PacketDispatcher(getContext().getSelf(), () -> replicaHost, recovery));
         } catch (LogException | IllegalStateException | IllegalArgumentException | UncheckedIOException e) {
-            fail("this node cannot take part in consensus: " + e.getMessage());
+            fail(e);
         }
     }
 
@@ -727,7 +730,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         try {
             work.run();
         } catch (LogException | IllegalStateException | IllegalArgumentException e) {
-            fail("this node cannot take part in consensus: " + e.getMessage());
+            fail(e);
         }
     }
 
@@ -755,7 +758,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             rejoinAsNewReplica("The log of this node is damaged: " + damaged.getMessage());
             return;
         } catch (LogException e) {
-            fail("this node cannot take part in consensus: " + e.getMessage());
+            fail(e);
             return;
         }
         if (replicaId != 0) {
@@ -781,7 +784,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             clusterBootstrap = null;
             spare = null;
             joined = null;
-            stopped = null;
+            listeners.startOver();
             changed();
         });
     }
@@ -807,7 +810,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     @Override
     public void startOver(long clusterId) {
-        stopped = null;
+        listeners.startOver();
         changed();
         if (replicaAddresses != null) {
             complete(new Joined(clusterId, 0));
@@ -851,7 +854,16 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         waitingForStart.clear();
     }
 
-    void fail(String why) {
+    private void fail(RuntimeException error) {
+        fail("this node cannot take part in consensus: ", error);
+    }
+
+    /** A node that could not begin for lack of disk space begins again, as after a start. */
+    void fail(String what, Exception error) {
+        if (failure.isEmpty() && FileErrors.isFull(error)) {
+            Timing.of(getContext().getSystem()).after(SPACE_PAUSE, () -> execute(this::beginAgain));
+        }
+        String why = what + error.getMessage();
         failure = why;
         advertise();
         publish(new Stopped(why));
@@ -859,11 +871,18 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         waitingForStart.clear();
     }
 
+    private void beginAgain() {
+        if (!ending && !leaving) {
+            failure = "";
+            bootstrapResults.clear();
+            stopReplicas(transport == null ? this::open : () -> {});
+        }
+    }
+
     private void publish(CoordinationEvent event) {
-        stopped = event instanceof Stopped stop ? stop : event instanceof Joined ? null : stopped;
         eventLog.add(event);
         recovery.published(event);
-        listeners.forEach(listener -> listener.tell(event));
+        listeners.tell(event);
     }
 
     private Behavior<Command> onHost(Host host) {
@@ -895,23 +914,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     private Behavior<Command> onListen(Listen listen) {
-        listeners.add(listen.listener());
-        Joined done = joined;
-        if (done != null) {
-            listen.listener().tell(done);
-        }
-        // After Joined, which ends an earlier wait.
-        if (!waitingFor.isEmpty()) {
-            listen.listener().tell(new Waiting(waitingFor));
-        }
-        ReplicaHost hosts = replicaHost;
-        if (hosts != null) {
-            hosts.currentEvents().forEach(listen.listener()::tell);
-        }
-        Stopped stop = stopped;
-        if (stop != null) {
-            listen.listener().tell(stop);
-        }
+        listeners.add(listen.listener(), joined, waitingFor, replicaHost);
         return this;
     }
 

@@ -16,6 +16,7 @@ final class EventLog {
     private String leader = "";
 
     private long term;
+    private String stoppedBecause = "";
     private String waitingFor = "";
     private long waitingSinceNanos;
     private String loggedReason = "";
@@ -35,8 +36,13 @@ final class EventLog {
 
     void add(CoordinationEvent event) {
         if (event instanceof CoordinationEvent.Stopped stopped) {
-            log.error("consensus stopped on this node: reason={}", stopped.why());
-        } else if (event instanceof CoordinationEvent.QuorumLost lost) {
+            if (!stopped.why().equals(stoppedBecause)) {
+                log.error("consensus stopped on this node: reason={}", stopped.why());
+            }
+            stoppedBecause = stopped.why();
+        } else if (event instanceof CoordinationEvent.Joined) {
+            stoppedBecause = "";
+        } else if (event instanceof CoordinationEvent.QuorumLost lost && stoppedBecause.isEmpty()) {
             log.warn(
                     "no quorum, this node can write nothing: silence={} advice=\"a majority of the voters must run"
                             + " and reach each other\"",

@@ -1,6 +1,5 @@
 package io.murmuration.consensus.internal.node;
 
-import java.util.concurrent.Executor;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
@@ -39,7 +38,6 @@ import io.murmuration.consensus.internal.node.ReplicaHostCommand.ReplicaPublishe
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.ReplicaStopped;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.Retired;
 import io.murmuration.consensus.log.DamagedLogException;
-import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
@@ -70,6 +68,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -80,6 +79,8 @@ final class ReplicaHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
     static final Duration HAND_OVER = Duration.ofSeconds(1);
+
+    private static final String NO_REPLICA = "this node has no replica: ";
 
     /** Delay between attempts to find out which replica bootstraps a group. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -97,9 +98,9 @@ final class ReplicaHost {
     /** The groups of applications that are to run here, started or not. */
     private final Map<String, Replicated<?, ?>> wantedGroups = new TreeMap<>();
     /** The groups whose logs another thread opens. */
- private final Set<String> opening = new TreeSet<>();
+    private final Set<String> opening = new TreeSet<>();
 
- /** Groups that could not be started yet, each with the reasons that were logged. */
+    /** Groups that could not be started yet, each with the reasons that were logged. */
     private final Set<String> loggedReasons = new TreeSet<>();
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
     private volatile Map<Long, String> located = Map.of();
@@ -256,7 +257,8 @@ final class ReplicaHost {
     }
 
     /** Opens or creates the log of an application's group; on any thread. */
-    private Opened open(Replicated<?, ?> replicated, GroupBootstrap founding, ActorRef<CoordinationActor.Command> self) {
+    private Opened open(
+            Replicated<?, ?> replicated, GroupBootstrap founding, ActorRef<CoordinationActor.Command> self) {
         String name = replicated.name();
         try {
             boolean begins = !logs.exists(name);
@@ -284,7 +286,8 @@ final class ReplicaHost {
 
     private String setAside(String group, String reason) {
         String why = logs.setAside(group, reason);
-        LOG.error("log set aside: group={} reason={}", group, why); return why;
+        LOG.error("log set aside: group={} reason={}", group, why);
+        return why;
     }
 
     /**
@@ -364,7 +367,8 @@ final class ReplicaHost {
             publish.accept(saved.event());
         } else if (command instanceof ReplicaStopped gone) {
             onReplicaStopped(gone.group(), gone.why());
-        } else if (command instanceof ReplicaHostCommand.Continue next) { next.work().run();
+        } else if (command instanceof ReplicaHostCommand.Continue next) {
+            next.work().run();
         } else if (command instanceof Retired retired) {
             onRetired(retired);
         } else if (command instanceof ActorStopped ended) {
@@ -489,13 +493,16 @@ final class ReplicaHost {
         }
         ActorRef<CoordinationActor.Command> self = node();
         Executor aside = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
-        CompletionStage<Opened> log = CompletableFuture.supplyAsync(() -> directory.whileOpen(() -> open(replicated, founding, self)), aside);
+        CompletionStage<Opened> log =
+                CompletableFuture.supplyAsync(() -> directory.whileOpen(() -> open(replicated, founding, self)), aside);
         log.whenComplete((opened, failure) -> self.tell(new ReplicaHostCommand.Continue(() -> {
             opening.remove(name);
             if (opened != null) {
                 onOpened(replicated, founding, opened);
             } else {
-                publish.accept(new CoordinationEvent.Stopped("group '" + name + "' cannot run on this node: " + Objects.requireNonNullElse(failure.getCause(), failure).getMessage()));
+                publish.accept(new CoordinationEvent.Stopped("group '" + name + "' cannot run on this node: "
+                        + Objects.requireNonNullElse(failure.getCause(), failure)
+                                .getMessage()));
             }
             endIfEmpty();
         })));
@@ -692,7 +699,7 @@ final class ReplicaHost {
             failed = !isClient;
             publish.accept(
                     isClient
-                            ? new CoordinationEvent.Waiting("this node has no replica: " + outgrown)
+                            ? new CoordinationEvent.Waiting(NO_REPLICA + outgrown)
                             : new CoordinationEvent.Stopped(outgrown));
         }
     }
@@ -865,6 +872,9 @@ final class ReplicaHost {
     /** Returns events that describe the current state, for a new listener. */
     List<CoordinationEvent> currentEvents() {
         List<CoordinationEvent> events = new ArrayList<>();
+        if (isOutgrown() && !failed) {
+            events.add(new CoordinationEvent.Waiting(NO_REPLICA + outgrown));
+        }
         HostedReplica store = replicas.get(GroupId.of(Coordination.STORE));
         if (store != null && store.leader != null) {
             CoordinationEvent event = store.translate(store.leader);

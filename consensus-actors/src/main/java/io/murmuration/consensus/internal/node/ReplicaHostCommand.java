@@ -54,7 +54,7 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
     record ReplicaStopped(String group, String why) implements ReplicaHostCommand {}
 
     /** Work that another thread has begun goes on in the actor. */
- record Continue(Runnable work) implements ReplicaHostCommand {}
+    record Continue(Runnable work) implements ReplicaHostCommand {}
 
     /** The actor of a replica has stopped. */
     record ActorStopped(String group) implements ReplicaHostCommand {}

@@ -66,8 +66,7 @@ final class TransientNode {
                     node.enter(acceptance.clusterId(), acceptance.replicaOf(name));
                 });
             } catch (IOException | RuntimeException e) {
-                node.toBootstrap(
-                        (bootstrap, now) -> node.fail("this node cannot found its cluster: " + e.getMessage()));
+                node.toBootstrap((bootstrap, now) -> node.fail("this node cannot found its cluster: ", e));
             }
         });
     }

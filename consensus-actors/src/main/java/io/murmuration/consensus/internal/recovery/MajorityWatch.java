@@ -117,6 +117,7 @@ final class MajorityWatch {
                 replies.failures()
                         .values()
                         .forEach(why -> foreign.addAll(Handshake.clustersIn(String.valueOf(why.getMessage()))));
+                voters.haveFullDisks(replies.full());
                 voters.surveyed(endpoints, replies.refused(), survey);
                 conclude(survey);
             } else {

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.client.ClientCore;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.recovery.Survey;
 import java.time.Duration;
@@ -28,9 +29,18 @@ record Replicas(GroupClient store, Executor node) {
 
         /** Returns the endpoints at which no process listens. */
         List<String> refused() {
+            return failedWith(ClientCore.PORT_REFUSES);
+        }
+
+        /** Returns the endpoints whose replicas wait for space. */
+        List<String> full() {
+            return failedWith(GroupEvent.DiskFull.WORDS);
+        }
+
+        private List<String> failedWith(String words) {
             return failures.entrySet().stream()
                     .filter(failure ->
-                            String.valueOf(failure.getValue().getMessage()).endsWith(ClientCore.PORT_REFUSES))
+                            String.valueOf(failure.getValue().getMessage()).contains(words))
                     .map(Map.Entry::getKey)
                     .toList();
         }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -109,7 +110,7 @@ public final class LargeStore {
         });
         note("a new replica catches up, s", secondsSince(begun));
         note("it was sent, snapshots", received.size());
-        children.kill(nodes.remove(3));
+        children.kill(Objects.requireNonNull(nodes.remove(3)));
         if (shape.snapshots() > 0) {
             countWrittenBytes(store);
         }
@@ -301,7 +302,11 @@ public final class LargeStore {
     }
 
     private long passedBytes(int node) throws IOException {
-        return Files.readAllLines(Path.of("/proc", Long.toString(nodes.get(node).pid()), "io")).stream()
+        return Files.readAllLines(Path.of(
+                        "/proc",
+                        Long.toString(Objects.requireNonNull(nodes.get(node)).pid()),
+                        "io"))
+                .stream()
                 .filter(line -> line.startsWith("wchar"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D+", "")))
                 .sum();

@@ -172,7 +172,8 @@ final class FiniteDisk implements Disk {
     @Override
     public String toString() {
         return "disk of " + capacityBytes + " bytes: " + bytesOf(".log") + " in segments, " + bytesOf(".snap")
-                + " in snapshots, " + bytesOf(".tmp") + " unfinished, " + hiddenBytes + " deleted, " + freeBytes() + " free";
+                + " in snapshots, " + bytesOf(".tmp") + " unfinished, " + hiddenBytes + " deleted, " + freeBytes()
+                + " free";
     }
 
     private final class Handle implements File {

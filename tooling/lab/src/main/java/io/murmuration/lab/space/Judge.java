@@ -54,8 +54,8 @@ final class Judge {
             if (largestHeapBytes <= (node.votes() ? heap.mostBytes() : heap.stateBytes())) {
                 broke(
                         Invariant.HEAP,
-                        node + " stops with " + event + " and " + heap + "; the store took "
-                                + largestHeapBytes + " bytes at most");
+                        node + " stops with " + event + " and " + heap + "; the store took " + largestHeapBytes
+                                + " bytes at most");
             }
         } else if (event instanceof GroupEvent.DiskFull && !foreignFiles) {
             long withSpace = cluster.nodes.stream()
@@ -86,10 +86,8 @@ final class Judge {
         GroupSettings.Heap heap = node.settings.heap();
         // Applying stops after the entry that exceeds a limit.
         long most = heap.mostBytes() + heap.frozenBytes() + cluster.plan().storeBytes() / 12;
-        Invariant.HEAP.require(node.outgrown || taken <= most,
-                () -> node + " takes " + taken + " bytes of " + heap);
-        Invariant.LOG_BOUNDED.require(
-                node.disk.space().takenBytes() <= mostBytes(replica), this::describe);
+        Invariant.HEAP.require(node.outgrown || taken <= most, () -> node + " takes " + taken + " bytes of " + heap);
+        Invariant.LOG_BOUNDED.require(node.disk.space().takenBytes() <= mostBytes(replica), this::describe);
     }
 
     /**
@@ -147,8 +145,7 @@ final class Judge {
         return cluster.nodes.stream()
                 .filter(node -> !node.outgrown)
                 .map(node -> node.disk)
-                .allMatch(disk ->
-                        disk.bytesOf(".tmp") == 0 && disk.hiddenBytes() == 0);
+                .allMatch(disk -> disk.bytesOf(".tmp") == 0 && disk.hiddenBytes() == 0);
     }
 
     String describe() {

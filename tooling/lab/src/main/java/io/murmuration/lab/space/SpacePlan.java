@@ -94,7 +94,8 @@ record SpacePlan(long seed, int voters, int storeBytes, Set<Feature> features, L
 
     RaftSettings raft(long id) {
         return RaftSettings.of(id)
-                .withFlow(new RaftSettings.Flow(4 << 10, storeBytes / 4, storeBytes / 4, storeBytes, 256, storeBytes / 4));
+                .withFlow(new RaftSettings.Flow(
+                        4 << 10, storeBytes / 4, storeBytes / 4, storeBytes, 256, storeBytes / 4));
     }
 
     GroupSettings.Limits limits() {

@@ -86,7 +86,8 @@ final class Workload {
     }
 
     private Bytes value(int bytes) {
-        return Bytes.wrap(ByteBuffer.allocate(Integer.BYTES + bytes).putInt(++written).array());
+        return Bytes.wrap(
+                ByteBuffer.allocate(Integer.BYTES + bytes).putInt(++written).array());
     }
 
     private void put(String name, int bytes, Runnable then) {
@@ -99,10 +100,13 @@ final class Workload {
 
     private void putItem(Runnable then) {
         Bytes content = value(random.nextInt(plan.storeBytes() / 20));
-        grow(QueueMessages.encode(new QueueCommand.Put(QUEUE, 1_000_000, List.of(QueueItem.of(content)))), then, body -> {
-            QueueMessages.decodeAnswer(body);
-            items.add(content);
-        });
+        grow(
+                QueueMessages.encode(new QueueCommand.Put(QUEUE, 1_000_000, List.of(QueueItem.of(content)))),
+                then,
+                body -> {
+                    QueueMessages.decodeAnswer(body);
+                    items.add(content);
+                });
     }
 
     private void grow(byte[] command, Runnable then, Consumer<byte[]> acknowledged) {
@@ -132,7 +136,9 @@ final class Workload {
                             LockMessages.encode(Acquire.exclusive("lock", session, OWNER)),
                             body -> {
                                 cluster.tally()
-                                        .add(Count.LOCKS, LockMessages.decode(body).isHeld() ? 1 : 0);
+                                        .add(
+                                                Count.LOCKS,
+                                                LockMessages.decode(body).isHeld() ? 1 : 0);
                                 release.run();
                             },
                             needsRoom(release));
@@ -204,7 +210,8 @@ final class Workload {
                             session,
                             QueueMessages.encode(
                                     new QueueCommand.Subscribe(QUEUE, session, 8, 60 * SpacePlan.SECOND, 1_000, "")),
-                            body -> consume(session, QueueMessages.decodeAnswer(body).number(), needsRoom(again)),
+                            body -> consume(
+                                    session, QueueMessages.decodeAnswer(body).number(), needsRoom(again)),
                             retry(makeRoom));
                 },
                 needsRoom(this::subscribe));

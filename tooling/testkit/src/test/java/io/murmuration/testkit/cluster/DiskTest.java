@@ -76,6 +76,9 @@ class DiskTest {
             cluster.nodes().forEach(cluster.faults()::fillDisk);
             assertThatThrownBy(() -> cluster.await(kv.put("a", "1"))).isInstanceOf(CoordinationException.class);
             assertThat(stopped).hasSize(3);
+            assertThat(cluster.await(cluster.node(1).coordination().recovery().lostMajority()))
+                    .contains("node-2 has a full disk")
+                    .doesNotContain("recover");
 
             cluster.nodes().forEach(cluster.faults()::freeDisk);
 

@@ -191,6 +191,24 @@ class TransientTest {
     }
 
     @Test
+    void aNewInstanceOnAFullDiskBeginsWhenThereIsSpace() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            platform.listed.add(Links.address(99));
+            Instance first = platform.launch(1, "").get(0);
+            platform.pass(Duration.ofSeconds(1));
+            first.disk.fill();
+            platform.listed.remove(Links.address(99));
+            platform.pass(A_WHILE);
+            assertThat(first.joined).isCompletedExceptionally();
+
+            first.disk.free();
+            platform.pass(A_WHILE);
+
+            put(platform, "written");
+        }
+    }
+
+    @Test
     void seedsThatListNobodyFoundNothing() {
         try (Platform platform = new Platform("transient = on\nexpect = 1")) {
             Instance alone = platform.launch(1, "").get(0);
