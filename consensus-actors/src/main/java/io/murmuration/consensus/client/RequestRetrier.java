@@ -283,6 +283,10 @@ final class RequestRetrier {
         Endpoint leader = hint.isEmpty() ? null : leaderTracker.endpoint(hint);
         leaderless = leader == null || leader == from;
         leaderTracker.notLeader(from, leader);
+        if (call.route == Call.Route.NEAREST) {
+            // Any replica would have answered, so that node has none.
+            call.nextEndpoint = leaderTracker.indexAfter(from);
+        }
         if (leader != null && leader != from && !call.redirected) {
             call.redirected = true;
             sendOrWait(call, nowNanos);

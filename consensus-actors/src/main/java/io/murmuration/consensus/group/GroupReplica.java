@@ -6,6 +6,8 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.WatchService;
 import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.machine.HeapEstimate;
+import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.DiskSpace;
@@ -27,6 +29,7 @@ import io.murmuration.consensus.session.SessionExpiry;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -143,7 +146,7 @@ public final class GroupReplica {
             try {
                 installer.load(newest);
             } catch (HeapTooSmallException small) {
-                effects.publish(new GroupEvent.HeapTooSmall(small.stateBytes, small.votes));
+                publishTooSmall(small);
                 throw small;
             }
             snapshots.startsAt(newest);
@@ -434,9 +437,37 @@ public final class GroupReplica {
         boolean learns = raft().configuration().isLearner(raft().id());
         // An entry that is not applied yet may make it a voter.
         boolean sure = learns && state.index() >= raft().commitIndex();
-        if (taken > (sure ? settings.heap().ofLearner() : settings.heap().mostBytes())) {
+        if (taken > (sure ? settings.heap().ofLearner() : settings.heap().mostBytes())
+                || (learns && wouldFillStore())) {
             throw new HeapTooSmallException(taken, !learns);
         }
+    }
+
+    /** Returns whether the state would take no more data if this replica became a voter. */
+    private boolean wouldFillStore() {
+        long held = settings.heap().stateBytes();
+        HeapEstimate footprint = state.machine().footprint();
+        long beyond = footprint.takenBytes() - held - held / HeapEstimate.MARGIN_PART;
+        return held > 0
+                && beyond > 0
+                && state.index() >= raft().commitIndex()
+                && beyond
+                        > Arrays.stream(Reserve.values())
+                                .mapToLong(footprint::reservedBytes)
+                                .sum();
+    }
+
+    /** The entries that are not applied yet may add their size to the state. */
+    private void publishTooSmall(HeapTooSmallException small) {
+        SnapshotMeta newest = log.snapshot();
+        long bytes = small.stateBytes;
+        long from = Math.max(state.index(), newest == null ? 0 : newest.index()) + 1;
+        while (from >= log.firstIndex() && from <= log.lastIndex()) {
+            List<Entry> page = log.entries(from, log.lastIndex() + 1, 1 << 20);
+            bytes += page.stream().mapToLong(Entry::sizeBytes).sum();
+            from += Math.max(1, page.size());
+        }
+        effects.publish(new GroupEvent.HeapTooSmall(bytes, small.votes));
     }
 
     private boolean isReplacingState() {
@@ -612,7 +643,7 @@ public final class GroupReplica {
     private void stop(StopReason reason) {
         stopped = true;
         if (outgrown != null) {
-            effects.publish(new GroupEvent.HeapTooSmall(outgrown.stateBytes, outgrown.votes));
+            publishTooSmall(outgrown);
         }
         if (state.divergence() == null) {
             effects.publish(new GroupEvent.Failed(reason.why()));

@@ -356,7 +356,7 @@ final class HeapQuota {
                         + " bytes that fit the smallest heap among the" + " voters, that of " + node
                         + ", and " + reserved + "; the history is already"
                         + " compacted: " + footprint().remedy()
-                        + ", or start that node with a larger heap (-Xmx)");
+                        + ", or start that node with a larger heap (-Xmx, and consensus.heap if that is set)");
     }
 
     /** Returns the size of the state: in the heap or as its quota counts, whichever is more. */

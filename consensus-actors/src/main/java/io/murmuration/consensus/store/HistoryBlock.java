@@ -35,8 +35,12 @@ final class HistoryBlock {
     private static final int REPLACED_SESSION = 40;
     private static final int VALUE_BYTES = 48;
     private static final int KEY_BYTES = 52;
-    private static final int IS_PUT = 54;
+    private static final int KIND = 54;
     private static final int KEY = 55;
+
+    private static final byte DELETION = 0;
+    private static final byte PUT = 1;
+    private static final byte SHARED_DELETION = 2;
 
     /** Bytes of a change in the arrays beside the block. */
     private static final int INDEX_BYTES = Character.BYTES + Integer.BYTES;
@@ -62,7 +66,7 @@ final class HistoryBlock {
 
     boolean hasRoom(Version made, @Nullable Version replaced) {
         int value = replaced == null ? 0 : replaced.valueBytes();
-        int copied = KEY + made.keyBytes() + (value > COPIED_BYTES ? 0 : value);
+        int copied = KEY + (value > COPIED_BYTES || made.isSharedDeletion() ? 0 : made.keyBytes() + value);
         return size < CHANGES && end() + copied <= BYTES && referredBytes < REFERRED_BYTES;
     }
 
@@ -86,15 +90,14 @@ final class HistoryBlock {
                 .putLong(at + REPLACED_SESSION, replaced == null ? 0 : replaced.session)
                 .putShort(at + KEY_BYTES, (short) made.keyBytes())
                 .putInt(at + VALUE_BYTES, valueBytes)
-                .put(at + IS_PUT, (byte) (made.isLive() ? 1 : 0))
+                .put(at + KIND, made.isLive() ? PUT : made.isSharedDeletion() ? SHARED_DELETION : DELETION)
                 .position(at + KEY);
         if (replaced == null) {
             made.copyTo(bytes, false);
+        } else if (refers(size)) {
+            refer(replaced);
         } else {
-            replaced.copyTo(bytes, valueBytes <= COPIED_BYTES);
-            if (valueBytes > COPIED_BYTES) {
-                refer(replaced);
-            }
+            replaced.copyTo(bytes, true);
         }
         next[size] = 0;
         ends[size] = (char) bytes.position();
@@ -106,13 +109,13 @@ final class HistoryBlock {
             referred = new @Nullable Version[CHANGES];
         }
         referred[size] = replaced;
-        referredBytes += replaced.valueBytes();
+        referredBytes += replaced.sizeBytes();
     }
 
     /** Frees a value that it refers to. No other thread may read the block. */
     void forget(int change) {
         if (referred != null && referred[change] != null) {
-            referredBytes -= referred[change].valueBytes();
+            referredBytes -= referred[change].sizeBytes();
             referred[change] = null;
         }
     }
@@ -134,11 +137,12 @@ final class HistoryBlock {
 
     /** Says whether the change was a put; else it was a deletion. */
     boolean isPut(int change) {
-        return bytes.get(start(change) + IS_PUT) != 0;
+        return bytes.get(start(change) + KIND) == PUT;
     }
 
     Bytes key(int change) {
-        return copy(start(change) + KEY, keyBytes(change));
+        Version replaced = referredBy(change);
+        return replaced != null ? replaced.key() : copy(start(change) + KEY, keyBytes(change));
     }
 
     int keyBytes(int change) {
@@ -147,10 +151,18 @@ final class HistoryBlock {
 
     /** Returns the heap that a change takes, with the version that marks a deleted key. */
     long heapBytes(int change) {
-        long version = Version.HEAP_BYTES + keyBytes(change);
-        int value = replacedValueBytes(change);
-        long inBlock = (long) INDEX_BYTES + KEY + keyBytes(change);
-        return inBlock + value + (value > COPIED_BYTES ? version : 0) + (isPut(change) ? 0 : version);
+        long replaced = (refers(change) ? Version.HEAP_BYTES : 0) + keyBytes(change) + replacedValueBytes(change);
+        long made = switch (bytes.get(start(change) + KIND)) {
+            case DELETION -> Version.HEAP_BYTES + keyBytes(change);
+            case SHARED_DELETION -> Version.SHARED_BYTES;
+            default -> 0;
+        };
+        return replaced + made + INDEX_BYTES + KEY;
+    }
+
+    /** Says whether the replaced version stays the object that it is, with the key. */
+    private boolean refers(int change) {
+        return replacedValueBytes(change) > COPIED_BYTES || bytes.get(start(change) + KIND) == SHARED_DELETION;
     }
 
     /** As {@link #replaced}, without a copy of a large value. */
@@ -162,7 +174,7 @@ final class HistoryBlock {
     }
 
     private @Nullable Version referredBy(int change) {
-        return replacedValueBytes(change) > COPIED_BYTES && referred != null ? referred[change] : null;
+        return refers(change) && referred != null ? referred[change] : null;
     }
 
     /** Returns the revision of the entry that it replaced; 0 = there was none. */

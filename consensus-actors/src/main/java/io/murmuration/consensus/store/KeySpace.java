@@ -29,6 +29,9 @@ final class KeySpace implements History {
     /** Cost of a change in units of {@link WorkBudget}, including its later compaction. */
     private static final long CHANGE = 32;
 
+    private static final int COPIED_CHANGES = 128;
+    private static final int COPIED_KEY_BYTES = 64;
+
     /** Cost of finding the start of a range. */
     private static final long SEEK = 8;
 
@@ -56,6 +59,8 @@ final class KeySpace implements History {
     private boolean packed;
     private long frozenRevision;
     private long frozenBytes;
+    private long recordedRevision;
+    private int changesOfRevision;
     private long hash;
     private long effort;
 
@@ -373,7 +378,13 @@ final class KeySpace implements History {
     /** Adds a change of a key, whose newest version was {@code head}. */
     private void record(KeyValue entry, @Nullable Version head) {
         Version before = head != null && head.isLive() ? head : null;
-        Version now = Version.of(entry);
+        changesOfRevision = entry.modRevision() == recordedRevision ? changesOfRevision + 1 : 1;
+        recordedRevision = entry.modRevision();
+        // The newest revision is always kept, so a large deletion must not copy what it deletes.
+        boolean isLarge = changesOfRevision > COPIED_CHANGES || entry.key().size() > COPIED_KEY_BYTES;
+        Version now = before != null && entry.version() == 0 && isLarge
+                ? before.sharedDeletion(entry.modRevision())
+                : Version.of(entry);
         place(entry.key(), now, before);
         packedHistoryBytes += log.append(now, head);
         historyBytes += CHANGE_BYTES + (now.isLive() ? 0 : now.sizeBytes()) + (before == null ? 0 : before.sizeBytes());

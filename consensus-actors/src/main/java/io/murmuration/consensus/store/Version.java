@@ -22,6 +22,9 @@ sealed class Version implements Tree.Keyed {
      */
     private static final int PART_BYTES = 32 << 10;
 
+    /** The heap that a {@link #sharedDeletion} takes. */
+    static final long SHARED_BYTES = 64;
+
     private static final int KEY = Short.BYTES;
 
     final long createRevision;
@@ -44,6 +47,23 @@ sealed class Version implements Tree.Keyed {
         ByteBuffer packed = ByteBuffer.wrap(bytes).putShort((short) entry.key().size());
         entry.key().writeTo(packed);
         inline.writeTo(packed);
+    }
+
+    private Version(Version deleted, long revision) {
+        createRevision = 0;
+        modRevision = revision;
+        version = 0;
+        session = 0;
+        bytes = deleted.bytes;
+    }
+
+    /** Returns the deletion of this version, which shares its array instead of copying the key. */
+    final Version sharedDeletion(long revision) {
+        return new SharedDeletion(this, revision);
+    }
+
+    final boolean isSharedDeletion() {
+        return this instanceof SharedDeletion;
     }
 
     static Version of(KeyValue entry) {
@@ -80,7 +100,7 @@ sealed class Version implements Tree.Keyed {
 
     /** Returns a copy of the value. */
     Bytes value() {
-        return Bytes.wrap(Arrays.copyOfRange(bytes, KEY + keyBytes(), bytes.length));
+        return Bytes.wrap(Arrays.copyOfRange(bytes, KEY + keyBytes(), KEY + keyBytes() + valueBytes()));
     }
 
     /** Returns a copy of key and value, with their numbers. */
@@ -126,6 +146,18 @@ sealed class Version implements Tree.Keyed {
 
     static long sizeBytes(KeyValue entry) {
         return Growth.OVERHEAD_BYTES + entry.key().size() + entry.value().size();
+    }
+
+    private static final class SharedDeletion extends Version {
+
+        SharedDeletion(Version deleted, long revision) {
+            super(deleted, revision);
+        }
+
+        @Override
+        int valueBytes() {
+            return 0;
+        }
     }
 
     private static final class Large extends Version {

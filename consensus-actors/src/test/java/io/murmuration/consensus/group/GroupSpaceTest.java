@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.SnapshotMeta;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a replica does with a disk or a heap that is small for its state. */
@@ -142,6 +142,23 @@ class GroupSpaceTest {
     }
 
     @Test
+    void aLearnerStopsBeforeItsVoteWouldFillTheStore() {
+        Cluster cluster = new Cluster(1);
+        Node leader = cluster.leader();
+        Node learner = cluster.newcomer(2);
+        learner.restartWith(new GroupSettings.Heap(1_000, 100, 1 << 20));
+        cluster.ask(leader, new Request.AddReplica(cluster.nextId(), learner.self()));
+        cluster.add(leader, 1_000);
+        cluster.ticks(20);
+        assertThat(learner.stopReason).isNull();
+
+        cluster.add(leader, 200);
+        cluster.ticks(4);
+
+        assertThat(learner.events).contains(new GroupEvent.HeapTooSmall(1_200, false));
+    }
+
+    @Test
     void aVoterSaysBeforeItLoadsItsSnapshotThatItsHeapIsTooSmall() {
         Node only = cluster(1, 100_000, 0).leader();
         only.snapshotBytes = 3_000;
@@ -150,6 +167,12 @@ class GroupSpaceTest {
         assertThatThrownBy(() -> only.restartWith(new GroupSettings.Heap(1_000, 100, 1 << 20).withMostBytes(2_000)))
                 .hasMessageContaining("3000 bytes");
 
-        assertThat(only.events).isEqualTo(List.of(new GroupEvent.HeapTooSmall(3_000, true)));
+        assertThat(only.events)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        GroupEvent.HeapTooSmall.class,
+                        small -> assertThat(small.stateBytes())
+                                .as("with the entries after the snapshot")
+                                .isBetween(3_001L, 4_000L));
     }
 }

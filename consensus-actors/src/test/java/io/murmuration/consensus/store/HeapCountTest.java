@@ -3,6 +3,7 @@ package io.murmuration.consensus.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
@@ -24,7 +25,8 @@ class HeapCountTest {
         BOUND,
         CREATIONS,
         OVERWRITES,
-        DELETIONS
+        DELETIONS,
+        ALL_DELETED
     }
 
     @ParameterizedTest
@@ -69,7 +71,8 @@ class HeapCountTest {
 
         private static double ratio(int keyBytes, int valueBytes, Use use) {
             long before = used();
-            KeySpace keys = new KeySpace(new Bounds(Long.MAX_VALUE, use.compareTo(Use.BOUND) > 0 ? Long.MAX_VALUE : 0));
+            KeySpace keys = new KeySpace(new Bounds(
+                    Long.MAX_VALUE, use.compareTo(Use.BOUND) > 0 && use != Use.ALL_DELETED ? Long.MAX_VALUE : 0));
             keys.countPacked(true);
             for (int i = 0; keys.heapBytes() + keys.historyBytes() < TOTAL_BYTES; i++) {
                 int number = use == Use.OVERWRITES ? 0 : i * 0x9e3779b9;
@@ -80,6 +83,14 @@ class HeapCountTest {
                 if (use == Use.DELETIONS) {
                     keys.delete(Objects.requireNonNull(keys.get(key)));
                     keys.finish();
+                }
+            }
+            if (use == Use.ALL_DELETED) {
+                long full = used();
+                keys.live(KeyRange.ALL).stream().limit(50_000).forEach(keys::delete);
+                keys.finish();
+                if (used() - full > 8 << 20) {
+                    throw new AssertionError("a deletion of keys of " + keyBytes + " bytes takes " + (used() - full));
                 }
             }
             try {

@@ -149,6 +149,7 @@ final class ConsensusPeers {
 
     /** Most nodes of a large transient cluster have no replica. */
     private static boolean serves(NodeAdvertisement node, long clusterId) {
-        return node.clusterId() == clusterId && (!node.isTransient() || node.replicaId() != 0);
+        boolean mayHaveNone = node.isTransient() || node.stage() == NodeAdvertisement.Stage.UNFIT;
+        return node.clusterId() == clusterId && (!mayHaveNone || node.replicaId() != 0);
     }
 }

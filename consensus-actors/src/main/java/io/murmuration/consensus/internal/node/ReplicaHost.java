@@ -668,8 +668,8 @@ final class ReplicaHost {
     private String tooSmallFor(long stateBytes) {
         HeapShares heap = settings.heap();
         boolean isInHeap = directory.isInHeap();
-        return "the heap of this node holds " + heap.state(isInHeap) + " bytes of the store, which takes " + stateBytes
-                + ": " + heap.adviceFor(stateBytes + stateBytes / 4, isInHeap);
+        return "the heap of this node holds " + heap.state(isInHeap) + " bytes of the store, which takes up to "
+                + stateBytes + ": " + heap.adviceFor(stateBytes + stateBytes / 4, isInHeap);
     }
 
     /** Returns whether the node has given its replica of the store up, for lack of heap. */
@@ -681,22 +681,29 @@ final class ReplicaHost {
         outgrown = tooSmallFor(small.stateBytes());
         store.actor.tell(RaftActor.Wake.CLOSE);
         if (small.votes() || settings.isTransient()) {
-            onOutgrown(false);
-        } else {
-            LOG.warn("this node gives its replica up, and goes on as a client: reason={}", outgrown);
+            onOutgrown(false, 0);
         }
         if (!small.votes()) {
             ActorRef<CoordinationActor.Command> self = node();
             Timing timing = Timing.of(context.getSystem());
             CompletionStage<Boolean> out =
                     new OutgrownLearner(new GroupAdmin(storeCalls()), store.replica, timing, () -> !closing).remove();
-            out.thenAccept(isOut -> self.tell(new ReplicaHostCommand.Continue(() -> onOutgrown(isOut))));
+            Kv kv = new Kv(storeCalls());
+            // This replica has seen only a part of the store.
+            out.thenAccept(isOut -> kv.status()
+                    .whenComplete((status, failure) -> self.tell(new ReplicaHostCommand.Continue(
+                            () -> onOutgrown(isOut, status == null ? 0 : status.liveBytes())))));
         }
     }
 
-    private void onOutgrown(boolean isClient) {
+    /** @param storeBytes as the leader counts them; 0 = unknown */
+    private void onOutgrown(boolean isClient, long storeBytes) {
         if (!failed) {
             failed = !isClient;
+            outgrown = storeBytes > settings.heap().state(directory.isInHeap()) ? tooSmallFor(storeBytes) : outgrown;
+            if (isClient) {
+                LOG.warn("this node has given its replica up, and goes on as a client: reason={}", outgrown);
+            }
             publish.accept(
                     isClient
                             ? new CoordinationEvent.Waiting(NO_REPLICA + outgrown)

@@ -1,41 +1,85 @@
 package io.murmuration.agent.node;
 
+import io.murmuration.consensus.Coordination;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Has the collector give back heap that is not in use. G1 enlarges the heap whenever it collects
- * often, also if the young generation has a fixed size and gains nothing by it. It shrinks the heap
- * only after a concurrent cycle, which a busy node without old garbage never starts.
+ * Has the collector give back heap that is not in use. Collectors shrink the heap only when they
+ * look at its old objects, which a node that makes no old garbage never causes.
  */
 final class HeapTrimmer {
 
-    /** Set by the launcher where {@code System.gc()} starts a concurrent cycle, and no pause. */
-    private static final String PROPERTY = "murmuration.heap.trim";
+    /** The launcher names its collector here: with G1, {@code System.gc()} does not pause. */
+    private static final String COLLECTOR = System.getProperty("murmuration.heap.trim", "");
 
-    /** The young generation, and some regions more. */
-    private static final long SPARE_BYTES = 64L << 20;
+    private static final long YOUNG_BYTES = 32L << 20;
+    private static final int GARBAGE_BYTES = 64 << 10;
 
-    private HeapTrimmer() {}
+    /** G1 compacts old regions in up to so many of the young collections after a cycle. */
+    private static final int MIXED_COLLECTIONS = 10;
 
-    @SuppressWarnings("FutureReturnValueIgnored") // it runs until the process ends, and throws nothing
-    static void startIfWanted() {
-        if (Boolean.getBoolean(PROPERTY)) {
-            ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-                Thread made = new Thread(task, "murmuration-heap");
-                made.setDaemon(true);
-                return made;
-            });
-            thread.scheduleWithFixedDelay(HeapTrimmer::trim, 1, 1, TimeUnit.SECONDS);
+    private static final int STATE_SECONDS = 10;
+
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread made = new Thread(task, "murmuration-heap");
+        made.setDaemon(true);
+        return made;
+    });
+
+    /** The size below which the heap did not shrink, as with {@code -Xms}. */
+    private long leastBytes;
+
+    private long largestStateBytes;
+
+    @SuppressWarnings("unused") // keeps the compiler from leaving the garbage out
+    private volatile byte @Nullable [] garbage;
+
+    /** @param coordination null if the node takes no part in consensus */
+    @SuppressWarnings("FutureReturnValueIgnored") // they run until the process ends, and throw nothing
+    void start(@Nullable Coordination coordination) {
+        if (COLLECTOR.equals("g1")) {
+            thread.scheduleWithFixedDelay(this::trimUnused, 1, 1, TimeUnit.SECONDS);
+        }
+        if (!COLLECTOR.isEmpty() && coordination != null) {
+            thread.scheduleWithFixedDelay(() -> askState(coordination), STATE_SECONDS, STATE_SECONDS, TimeUnit.SECONDS);
         }
     }
 
-    private static void trim() {
+    /** G1 enlarges the heap whenever it collects often, although the young generation is fixed. */
+    private void trimUnused() {
         long total = Runtime.getRuntime().totalMemory();
         long used = total - Runtime.getRuntime().freeMemory();
-        if (total > used + used * 2 / 5 + SPARE_BYTES) {
+        if (total > leastBytes && total > used + used * 2 / 5 + 2 * YOUNG_BYTES) {
             System.gc();
+            leastBytes = Runtime.getRuntime().totalMemory() < total ? 0 : total;
+        }
+    }
+
+    private void askState(Coordination coordination) {
+        CompletionStage<Long> bytes = coordination
+                .stats()
+                .thenApply(stats -> stats.replicas().stream()
+                        .mapToLong(replica -> replica.usage().snapshotBytes())
+                        .sum());
+        bytes.thenAcceptAsync(this::trimIfShrunk, thread);
+    }
+
+    private void trimIfShrunk(long stateBytes) {
+        largestStateBytes = Math.max(largestStateBytes, stateBytes);
+        if (largestStateBytes > 2 * stateBytes + YOUNG_BYTES) {
+            largestStateBytes = stateBytes;
+            System.gc();
+            if (COLLECTOR.equals("g1")) {
+                // An idle node would have no young collections.
+                for (long made = 0; made < MIXED_COLLECTIONS * YOUNG_BYTES; made += GARBAGE_BYTES) {
+                    garbage = new byte[GARBAGE_BYTES];
+                }
+                System.gc();
+            }
         }
     }
 }

@@ -102,7 +102,7 @@ public final class NodeProcess {
         Config config = etcd == null ? options.config() : options.config(etcd.settings(), etcd.defaults());
         refuseEtcdSettings(config, etcd != null);
         Http http = given == null ? Http.of(config) : given;
-        HeapTrimmer.startIfWanted();
+
         NodeProcess process = new NodeProcess(config);
         @Nullable NodeEndpoint endpoint = null;
         try {
@@ -110,6 +110,7 @@ public final class NodeProcess {
             // Before the node joins: a port that is taken does not concern the cluster.
             process.etcd = etcd == null ? null : etcd.open(process.system);
             process.join(endpoint, directory);
+            new HeapTrimmer().start(process.consensus == null ? null : Coordination.get(process.system));
             return process;
         } catch (IOException | RuntimeException e) {
             if (endpoint != null) {
