@@ -99,7 +99,11 @@ class PacketCodecTest {
         for (Packet packet : new RandomPackets(seed).oneOfEach()) {
             byte[] bytes = encode(packet);
 
-            Packet read = codec.decode(ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + 17)));
+            // A newer release writes the two optional sizes of a heartbeat's reply first.
+            boolean hasSizes =
+                    packet instanceof Packet.ToReplica to && to.message() instanceof RaftMessage.HeartbeatReply;
+
+            Packet read = codec.decode(ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + (hasSizes ? 25 : 9))));
 
             assertThat(encode(read)).isEqualTo(bytes);
         }
