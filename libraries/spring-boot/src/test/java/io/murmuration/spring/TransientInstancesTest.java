@@ -144,6 +144,8 @@ class TransientInstancesTest {
                 for (int i = 0; i < keys; i++) {
                     kv(old).delete("large/" + i).toCompletableFuture().join();
                 }
+                long newest = kv(old).put("small", "").toCompletableFuture().join();
+                kv(old).compact(newest).toCompletableFuture().join();
 
                 await().atMost(PATIENCE)
                         .untilAsserted(() -> assertThat(readiness(port)).startsWith("200"));

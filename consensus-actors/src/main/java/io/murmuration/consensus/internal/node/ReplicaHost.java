@@ -662,7 +662,9 @@ final class ReplicaHost {
         long held = settings.heap().ofReplica(true, directory.isInHeap()).stateBytes();
         // Locks may exceed the quota by a fifth, which the heaps of the present voters allow.
         long room = replicaId == 0 ? held : held + held / 5;
-        return store.liveBytes() <= room || store.quotaBytes() <= held ? "" : tooSmallFor(store.liveBytes());
+        // With its history, a replica may take half as much again.
+        long taken = Math.max(store.liveBytes(), (store.liveBytes() + store.historyBytes()) / 3 * 2);
+        return taken <= room || store.quotaBytes() <= held ? "" : tooSmallFor(taken);
     }
 
     private String tooSmallFor(long stateBytes) {
