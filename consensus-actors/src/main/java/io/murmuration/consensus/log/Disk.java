@@ -121,7 +121,9 @@ public interface Disk extends AutoCloseable {
         void writeDurably(long position, ByteBuffer bytes) throws IOException;
 
         /** Removes all bytes from this position on; that is durable after {@link #force}. */
-        void truncate(long sizeBytes) throws IOException;
+        default void truncate(long sizeBytes) throws IOException {
+            throw new IOException(name() + " cannot be truncated");
+        }
 
         /** Returns when everything written is durable. */
         void force() throws IOException;

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of a directory, which this process holds.
  *
- * <p>A process loses its POSIX lock when it closes any descriptor of the file, as a service does that
- * archives its own folder. The holder therefore notes its pid in the file. The next process is
+ * <p>A process loses its POSIX lock when it closes any descriptor of the file, as a service does
+ * that archives its own folder. The holder therefore notes its pid in the file. The next process is
  * refused while that one has this very file open, which Linux shows in {@code /proc}.
  *
- * <p>The file has the note of {@link #holdAs}, if there is one, and then a line with the pid. Earlier
- * releases wrote only the former.
+ * <p>The file has the note of {@link #holdAs}, if there is one, and then a line with the pid.
+ * Earlier releases wrote only the former.
  */
 final class LockFile implements AutoCloseable {
 

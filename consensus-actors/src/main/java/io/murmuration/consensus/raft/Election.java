@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * hear the leader ignore candidates (thesis §4.2.3).
  *
  * <p>Storing a vote may take longer than the election timeout. A replica that stores one neither
- * campaigns nor answers pre-votes, so no further term begins before a majority has stored its votes.
- * A candidate counts these also after its timeout.
+ * campaigns nor answers pre-votes, so no further term begins before a majority has stored its
+ * votes. A candidate counts these also after its timeout.
  */
 final class Election {
 
@@ -50,7 +50,9 @@ final class Election {
     /** Whether a replica with a higher id campaigns early too: this one then lets it win. */
     private boolean letsOtherWin;
 
-    /** The last pre-vote that was ignored because of the leader, since the leader was last heard. */
+    /**
+     * The last pre-vote that was ignored because of the leader, since the leader was last heard.
+     */
     private @Nullable RequestVote ignoredPreVote;
 
     /** Term and index of the last entry that a live replica is known to have; 0, 0 = unknown. */
@@ -64,8 +66,8 @@ final class Election {
     private boolean transferDue;
 
     /**
-     * The voters that have voted for this replica in its term; null unless it has been a candidate in
-     * this term, and only a pre-candidate since.
+     * The voters that have voted for this replica in its term; null unless it has been a candidate
+     * in this term, and only a pre-candidate since.
      */
     private @Nullable ReplicaSet electors;
 
@@ -140,7 +142,9 @@ final class Election {
         }
     }
 
-    /** Returns whether this is the voter with the highest id but the leader: it waits for no tick. */
+    /**
+     * Returns whether this is the voter with the highest id but the leader: it waits for no tick.
+     */
     private boolean goesFirst() {
         ReplicaSet others = replica.tracker.configuration().voters().without(hintedLeader);
         return !others.isEmpty() && others.at(others.size() - 1) == replica.id();
@@ -341,8 +345,8 @@ final class Election {
     }
 
     /**
-     * Notes a vote, and returns whether it elects a candidate that has timed out. Its pre-vote for the
-     * next term has changed neither its term nor its vote.
+     * Notes a vote, and returns whether it elects a candidate that has timed out. Its pre-vote for
+     * the next term has changed neither its term nor its vote.
      */
     private boolean isElectedLate(VoteReply reply) {
         if (electors == null || reply.preVote() || reply.reject()) {

@@ -111,6 +111,16 @@ public sealed interface RaftMessage {
             return round == -1;
         }
 
+        /** Creates a reply without what the disk holds. */
+        public HeartbeatReply(long from, long to, long term, long round, long heldBytes) {
+            this(from, to, term, round, heldBytes, 0);
+        }
+
+        /** Returns the same reply with what the heap holds. */
+        public HeartbeatReply holding(long inHeap) {
+            return holding(inHeap, diskBytes);
+        }
+
         /** Returns the same reply with what heap and disk hold. */
         public HeartbeatReply holding(long inHeap, long onDisk) {
             return new HeartbeatReply(from, to, term, round, inHeap, onDisk);

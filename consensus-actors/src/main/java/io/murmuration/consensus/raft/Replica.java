@@ -42,7 +42,9 @@ final class Replica {
     /** Whether the state machine is installing a snapshot. */
     boolean stateReplaced;
 
-    /** Writes that were handed out, and whose {@link RaftMessage.StorageAppended} is still to come. */
+    /**
+     * Writes that were handed out, and whose {@link RaftMessage.StorageAppended} is still to come.
+     */
     int writesUnderWay;
 
     /** How many of them must end before the term and the vote are durable. */

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * (see {@link EventLoopConfigurator}) it runs actors.
  *
  * <p>Each turn serves the sockets that are ready, runs the timers that are due, then up to {@value
- * #TASKS_PER_TURN} tasks, fewer if they take long, and at last the end-of-turn tasks, such as writing to the sockets.
+ * #TASKS_PER_TURN} tasks, fewer if they take long, and at last the end-of-turn tasks, such as
+ * writing to the sockets.
  *
  * <p>{@link #execute} and the other methods of an executor are thread-safe. Package-private methods
  * are for the loop's own thread.

@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.etcd.internal.Services;
 import io.murmuration.etcd.internal.http.Listener;
 import java.io.IOException;
@@ -71,7 +72,8 @@ public final class EtcdPort implements Extension {
                         + settings.bindHost() + "'");
             }
             Services services = new Services(system, settings.progressInterval());
-            Listener listener = Listener.open(system, bind, services.methods());
+            long heapBytes = HeapShares.of(system.settings().config()).bytes();
+            Listener listener = Listener.open(system, bind, services.methods(), heapBytes);
             // Clients turn to other nodes while this one can still answer what it has begun.
             CoordinatedShutdown.get(system)
                     .addTask(

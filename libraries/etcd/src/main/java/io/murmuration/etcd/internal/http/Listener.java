@@ -1,7 +1,6 @@
 package io.murmuration.etcd.internal.http;
 
 import akka.actor.typed.ActorSystem;
-import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.security.LiveKeys;
@@ -42,14 +41,11 @@ public final class Listener {
         this.address = address;
     }
 
-    /** Binds the address, and waits for that. */
-    public static Listener open(ActorSystem<?> system, InetSocketAddress bind, Methods methods) throws IOException {
-        return open(
-                system, bind, methods, HeapShares.of(system.settings().config()).bytes());
-    }
-
-    /** The heap has room for a connection in each 32 KiB, and an eighth of it for the backlog. */
-    static Listener open(ActorSystem<?> system, InetSocketAddress bind, Methods methods, long heapBytes)
+    /**
+     * Binds the address, and waits for that. The node's heap has room for a connection in each 32
+     * KiB, and an eighth of it for the backlog.
+     */
+    public static Listener open(ActorSystem<?> system, InetSocketAddress bind, Methods methods, long heapBytes)
             throws IOException {
         Connections connections = new Connections((int) Math.min(heapBytes >> 15, 65_536));
         Vertx vertx = Vertx.builder()

@@ -313,7 +313,7 @@ class PortTest {
 
     @Test
     void aPortThatIsTakenIsNamed() {
-        assertThatThrownBy(() -> Listener.open(cluster.node(1).system(), listener.address(), methods))
+        assertThatThrownBy(() -> Listener.open(cluster.node(1).system(), listener.address(), methods, HEAP))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(":" + listener.address().getPort() + ": Address already in use");
     }
