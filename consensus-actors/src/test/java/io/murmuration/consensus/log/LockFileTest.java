@@ -2,7 +2,10 @@ package io.murmuration.consensus.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +33,9 @@ class LockFileTest {
                 boolean locked = disk.lock(LOCK);
                 disk.holdAs(7);
                 Files.readAllBytes(directory.resolve(LOCK));
-                System.out.write(locked ? 1 : 0);
-                System.out.flush();
+                try (OutputStream parent = new FileOutputStream(FileDescriptor.out)) {
+                    parent.write(locked ? 1 : 0);
+                }
                 System.in.readAllBytes();
             }
         }

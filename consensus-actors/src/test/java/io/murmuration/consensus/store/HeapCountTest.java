@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -62,9 +65,11 @@ class HeapCountTest {
         private Measure() {}
 
         public static void main(String[] none) {
+            PrintStream parent =
+                    new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
             for (int[] sizes : KEYS_AND_VALUES) {
                 for (Use use : Use.values()) {
-                    System.out.println(ratio(sizes[0], sizes[1], use) + " " + use + " " + sizes[0] + " " + sizes[1]);
+                    parent.println(ratio(sizes[0], sizes[1], use) + " " + use + " " + sizes[0] + " " + sizes[1]);
                 }
             }
         }

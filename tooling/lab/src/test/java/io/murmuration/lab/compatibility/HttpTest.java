@@ -311,6 +311,8 @@ class HttpTest {
         http.ask("GET", "/services");
         http.ask("GET", service);
         http.ask("PUT", service + "&health=warning&reason=slow&id=" + id);
+        // The first watch reads the store. Later ones begin with this node's copy, which may lag.
+        http.follow("/services/watch?name=billing", "instances", () -> {});
         String maintenance = "/services/maintenance?name=billing&id=" + id;
         http.ask("PUT", maintenance + "&reason=repair");
         http.ask("GET", service);

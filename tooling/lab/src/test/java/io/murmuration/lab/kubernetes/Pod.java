@@ -111,7 +111,7 @@ final class Pod {
         command.add(name);
         String options = environment.getOrDefault("MURMURATION_JAVA_OPTS", "");
         command.addAll(java(
-                List.of(options.split(" ", -1)),
+                options.isEmpty() ? List.of() : List.of(options.split(" ", -1)),
                 container.getArgs().stream().map(this::expanded).toList()));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
