@@ -21,7 +21,7 @@ public record QueuedItem(long number, int priority, int deliveries, long dueNano
 
     private static final byte FORM = 1;
 
-    /** What an item counts towards a capacity in bytes besides its content. Replicas must agree. */
+    /** An item counts its content and these bytes towards a capacity. Replicas must agree. */
     private static final long COUNTED_BYTES = 256;
 
     /** Returns what an item with this content counts towards a capacity in bytes. */

@@ -126,7 +126,7 @@ public final class GoneVoters {
     public void surveyed(Collection<String> asked, Collection<String> refused, Survey survey) {
         survey.bestInformed().ifPresent(this::learn);
         if (view == null && survey.answers().isEmpty()) {
-            met.clear(); // nobody is left to tell a client of goodbyes
+            met.clear(); // a client learns only from replicas that a voter has left
         }
         for (ReplicaAddress voter : voters) {
             if (survey.hasAnswered(voter.replica()) || survey.hasLeader()) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySpace implements History {
 
-    /** What a change counts in addition to its versions, below {@link FeatureLevel#PACKED_KEYS}. */
+    /** Below {@link FeatureLevel#PACKED_KEYS}, a change counts its versions and these bytes. */
     private static final long CHANGE_BYTES = 32;
 
     /** Reads the current state, including changes that are not finished yet. */

@@ -11,7 +11,7 @@ import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import org.junit.jupiter.api.Test;
 
-/** What a replica does with a disk or a heap that is small for its state. */
+/** A replica stays within a disk or a heap that is small for its state. */
 class GroupSpaceTest {
 
     private static Cluster cluster(int voters, long snapshotEntries, long keptEntries) {

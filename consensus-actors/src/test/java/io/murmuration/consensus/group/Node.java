@@ -70,7 +70,7 @@ final class Node implements GroupEffects {
     long snapshotsTaken;
     /** The size that it reports of each snapshot. */
     long snapshotBytes;
-    /** What the replica has asked for. */
+    /** The index up to which the replica has asked to cut the log. */
     long compactedUpTo;
 
     private final class NoWatches implements WatchService {

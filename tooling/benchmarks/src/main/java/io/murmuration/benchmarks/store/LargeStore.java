@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 public final class LargeStore {
 
     /**
-     * What is measured.
+     * The size of the store, and its load.
      *
      * @param rate of overwrites a second; 0 for as many as the nodes take
      * @param snapshots for how many of them the bytes that a node writes are counted; may be 0

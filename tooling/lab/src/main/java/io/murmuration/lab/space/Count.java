@@ -1,6 +1,6 @@
 package io.murmuration.lab.space;
 
-/** What the runs count, besides their faults. */
+/** The events that runs count, besides their faults. */
 enum Count {
     WRITES,
     WRITES_REFUSED,
