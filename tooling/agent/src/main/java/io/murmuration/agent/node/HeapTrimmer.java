@@ -1,5 +1,7 @@
 package io.murmuration.agent.node;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import io.murmuration.consensus.Coordination;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -23,6 +25,7 @@ final class HeapTrimmer {
     private static final int MIXED_COLLECTIONS = 10;
 
     private static final int STATE_SECONDS = 10;
+    private static final int GROWTH_MILLIS = 200;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread made = new Thread(task, "murmuration-heap");
@@ -43,9 +46,28 @@ final class HeapTrimmer {
     void start(@Nullable Coordination coordination) {
         if (COLLECTOR.equals("g1")) {
             thread.scheduleWithFixedDelay(this::trimUnused, 1, 1, TimeUnit.SECONDS);
+            thread.execute(this::watchOldObjects);
         }
         if (!COLLECTOR.isEmpty() && coordination != null) {
             thread.scheduleWithFixedDelay(() -> askState(coordination), STATE_SECONDS, STATE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it runs until the process ends, and throws nothing
+    private void watchOldObjects() {
+        MemoryPoolMXBean old = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getName().equals("G1 Old Gen"))
+                .findFirst()
+                .orElseThrow();
+        OldGrowth growth = new OldGrowth(Runtime.getRuntime().maxMemory() - YOUNG_BYTES, System.nanoTime());
+        thread.scheduleWithFixedDelay(() -> collectIfDue(old, growth), 0, GROWTH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void collectIfDue(MemoryPoolMXBean old, OldGrowth growth) {
+        long began = System.nanoTime();
+        if (growth.isDue(old.getUsage().getUsed(), began)) {
+            System.gc();
+            growth.cycled(old.getUsage().getUsed(), began, System.nanoTime());
         }
     }
 
