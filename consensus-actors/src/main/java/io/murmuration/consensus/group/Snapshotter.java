@@ -271,21 +271,16 @@ final class Snapshotter {
     }
 
     /**
-     * A snapshot costs as much as the state is large, so a large state waits until its log has
-     * that size, too. The snapshots then write no more than the log does.
+     * A snapshot costs as much as the state is large, so a large state waits until its log has two
+     * thirds of that size. A shorter log is replayed sooner at a start, and makes snapshots write more.
      */
     private boolean isLogLong() {
         GroupSettings.Limits limits = context.settings.limits();
         long bytes = compaction.uncoveredBytes();
+        long stateBytes = Math.min(lastSizeBytes, context.state.machine().sizeBytes());
         boolean isSet =
                 context.state.index() - lastIndex >= limits.snapshotEntries() || bytes >= limits.snapshotBytes();
-        return bytes >= context.settings.heap().logBytes()
-                || (isSet
-                        && bytes
-                                >= Math.min(
-                                                lastSizeBytes,
-                                                context.state.machine().sizeBytes())
-                                        - SMALL_BYTES);
+        return bytes >= context.settings.heap().logBytes() || (isSet && bytes + bytes / 2 >= stateBytes - SMALL_BYTES);
     }
 
     private boolean needsRoom() {

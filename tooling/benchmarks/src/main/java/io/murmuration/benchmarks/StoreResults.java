@@ -29,7 +29,9 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
     private static final double TIMES_SECURED = 1.11;
     private static final double FAILOVER_MILLIS = 150;
     private static final double WORST_FAILOVER_MILLIS = 300;
-    private static final double MEMORY_MIB = 600;
+    /** Less than three servers of ZooKeeper take. */
+    private static final double MEMORY_MIB = 900;
+
     private static final int PROMISED_READS_AT = 256;
     private static final double MOSTLY_BETTER = 1.0;
 

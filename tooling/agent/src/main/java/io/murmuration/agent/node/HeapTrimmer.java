@@ -1,8 +1,8 @@
 package io.murmuration.agent.node;
 
+import io.murmuration.consensus.Coordination;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
-import io.murmuration.consensus.Coordination;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,9 +33,6 @@ final class HeapTrimmer {
         return made;
     });
 
-    /** The size below which the heap did not shrink, as with {@code -Xms}. */
-    private long leastBytes;
-
     private long largestStateBytes;
 
     @SuppressWarnings("unused") // keeps the compiler from leaving the garbage out
@@ -45,7 +42,6 @@ final class HeapTrimmer {
     @SuppressWarnings("FutureReturnValueIgnored") // they run until the process ends, and throw nothing
     void start(@Nullable Coordination coordination) {
         if (COLLECTOR.equals("g1")) {
-            thread.scheduleWithFixedDelay(this::trimUnused, 1, 1, TimeUnit.SECONDS);
             thread.execute(this::watchOldObjects);
         }
         if (!COLLECTOR.isEmpty() && coordination != null) {
@@ -65,19 +61,13 @@ final class HeapTrimmer {
 
     private static void collectIfDue(MemoryPoolMXBean old, OldGrowth growth) {
         long began = System.nanoTime();
-        if (growth.isDue(old.getUsage().getUsed(), began)) {
+        if (growth.isDue(old.getUsage().getUsed(), Runtime.getRuntime().totalMemory() - YOUNG_BYTES, began)) {
             System.gc();
-            growth.cycled(old.getUsage().getUsed(), began, System.nanoTime());
-        }
-    }
-
-    /** G1 enlarges the heap whenever it collects often, although the young generation is fixed. */
-    private void trimUnused() {
-        long total = Runtime.getRuntime().totalMemory();
-        long used = total - Runtime.getRuntime().freeMemory();
-        if (total > leastBytes && total > used + used * 2 / 5 + 2 * YOUNG_BYTES) {
-            System.gc();
-            leastBytes = Runtime.getRuntime().totalMemory() < total ? 0 : total;
+            growth.cycled(
+                    old.getUsage().getUsed(),
+                    Runtime.getRuntime().totalMemory() - YOUNG_BYTES,
+                    began,
+                    System.nanoTime());
         }
     }
 

@@ -45,6 +45,7 @@ public final class LargeStore {
     private static final int VALUE_BYTES = 500;
     private static final int PUTS = 125;
     private static final int IN_FLIGHT = 256;
+    private static final Duration SETTLING = Duration.ofSeconds(30);
     private static final int NODES = 4;
     private static final Duration PATIENCE = Duration.ofMinutes(30);
 
@@ -58,6 +59,7 @@ public final class LargeStore {
     private final Map<String, Double> figures = new LinkedHashMap<>();
     private final AtomicLong written = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
+    private long emptyKib;
     private final AtomicLong slowestNanos = new AtomicLong();
 
     @FunctionalInterface
@@ -96,6 +98,8 @@ public final class LargeStore {
     private void underLoad(Coordination store) throws IOException, InterruptedException {
         await(() -> haveApplied(store, 1));
         long term = status(store).term();
+        emptyKib = residentKib();
+        note("resident while empty, MiB", emptyKib / 1024.0);
         long begun = System.nanoTime();
         fill(store);
         note("fill, s", secondsSince(begun));
@@ -190,7 +194,7 @@ public final class LargeStore {
         });
     }
 
-    private void restart(Coordination store) throws IOException {
+    private void restart(Coordination store) throws IOException, InterruptedException {
         long index = status(store).commitIndex();
         nodes.values().forEach(children::kill);
         long begun = System.nanoTime();
@@ -199,6 +203,9 @@ public final class LargeStore {
         }
         await(() -> haveApplied(store, index + 1));
         note("all three restart, s", secondsSince(begun));
+        // Replaying leaves garbage, which the collector frees and gives back while the node works.
+        long settledAt = System.nanoTime() + SETTLING.toNanos();
+        overwriteUntil(store, () -> System.nanoTime() - settledAt >= 0);
         noteMemory("resident after the restart");
     }
 
@@ -312,12 +319,18 @@ public final class LargeStore {
                 .sum();
     }
 
+    /** The memory of the program itself is no cost of what is stored, and is noted apart. */
     private void noteMemory(String when) {
-        long kib = nodes.values().stream()
+        long kib = residentKib();
+        note(when + ", MiB", kib / 1024.0);
+        note(when + ", bytes for a stored one", (kib - emptyKib) * 1024.0 / shape.keys() / (KEY_BYTES + VALUE_BYTES));
+    }
+
+    private long residentKib() {
+        return nodes.values().stream()
                 .mapToLong(node -> ResidentMemory.nowKib(node.pid()).orElse(0))
                 .max()
                 .orElse(0);
-        note(when + ", bytes for a stored one", kib * 1024.0 / shape.keys() / (KEY_BYTES + VALUE_BYTES));
     }
 
     private void note(String name, double value) {
