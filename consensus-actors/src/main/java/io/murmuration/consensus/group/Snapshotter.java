@@ -272,7 +272,8 @@ final class Snapshotter {
 
     /**
      * A snapshot costs as much as the state is large, so a large state waits until its log has two
-     * thirds of that size. A shorter log is replayed sooner at a start, and makes snapshots write more.
+     * thirds of that size. A shorter log is replayed sooner at a start, and makes snapshots write
+     * more.
      */
     private boolean isLogLong() {
         GroupSettings.Limits limits = context.settings.limits();

@@ -8,6 +8,8 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.machine.HeapEstimate;
+import io.murmuration.consensus.raft.Progress;
+import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.lab.simulation.Violation;
 import java.nio.ByteBuffer;
@@ -27,6 +29,7 @@ final class Judge {
 
     private final SpaceCluster cluster;
     private boolean foreignFiles;
+    private long smallDiskUntilNanos;
     private long largestHeapBytes;
     private long largestStateBytes;
     private @Nullable Violation broken;
@@ -76,6 +79,9 @@ final class Judge {
         if (node.disk.hiddenBytes() > 0) {
             node.excusedUntilNanos = cluster.nowNanos() + 2 * SpacePlan.SECOND;
         }
+        if (needsSmallDisk(replica.core.raft())) {
+            smallDiskUntilNanos = cluster.nowNanos() + SpacePlan.SECOND;
+        }
         if (broken != null) {
             throw broken;
         }
@@ -88,6 +94,28 @@ final class Judge {
         long most = heap.mostBytes() + heap.frozenBytes() + cluster.plan().storeBytes() / 12;
         Invariant.HEAP.require(node.outgrown || taken <= most, () -> node + " takes " + taken + " bytes of " + heap);
         Invariant.LOG_BOUNDED.require(node.disk.space().takenBytes() <= mostBytes(replica), this::describe);
+    }
+
+    /**
+     * Says whether this leader hears no majority whose disks hold three times the store. A minority
+     * may have smaller ones, and a leader that depends on it has no room for anything.
+     */
+    private boolean needsSmallDisk(Raft raft) {
+        if (raft.leader() != raft.id() || !cluster.plan().has(SpacePlan.Feature.UNEQUAL_DISKS)) {
+            return false;
+        }
+        List<Node> heard = new ArrayList<>();
+        for (Node node : cluster.nodes) {
+            Progress peer = raft.tracker().get(node.identity.replicaId());
+            if (node.votes() && (node.identity.replicaId() == raft.id() || (peer != null && peer.isHeard()))) {
+                heard.add(node);
+            }
+        }
+        int voters = cluster.plan().voters();
+        long large = heard.stream()
+                .filter(node -> node.disk.capacityBytes >= 3 * largestStateBytes)
+                .count();
+        return heard.size() < voters && 2 * large <= voters;
     }
 
     /**
@@ -110,7 +138,8 @@ final class Judge {
     void refused(CoordinationException why) {
         boolean excused = cluster.nodes.stream().anyMatch(node -> cluster.nowNanos() <= node.excusedUntilNanos);
         Invariant.ROOM_TO_FREE.require(
-                foreignFiles || excused || why.reason() != Reason.QUOTA, () -> String.valueOf(why.getMessage()));
+                foreignFiles || excused || cluster.nowNanos() < smallDiskUntilNanos || why.reason() != Reason.QUOTA,
+                () -> String.valueOf(why.getMessage()));
     }
 
     private List<Replica> replicas() {

@@ -32,7 +32,7 @@ final class Node {
     /** Whether it has given its replica up. */
     boolean outgrown;
 
-    private final ReplicaIdentity identity;
+    final ReplicaIdentity identity;
 
     Node(SpaceCluster cluster, int place) {
         this.cluster = cluster;
