@@ -14,6 +14,7 @@
   </licenses>
 
   <modules>
+    <module>tooling/test-report</module>
     <module>foundation/security</module>
     <module>foundation/recording</module>
     <module>failure-detector</module>
@@ -87,6 +88,7 @@
     <excludedGroups>long,upgrade,faults,consumers</excludedGroups>
     <!-- Tests are short: the first compiler suffices, if it has room for its code. 4 pays with thousands of seeds. -->
     <test.jvm.tier>1</test.jvm.tier>
+    <test.results>${maven.multiModuleProjectDirectory}/target/test-results</test.results>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <!-- Tests with real nodes wait most of the time: two test classes run at once. -->
     <test.jvm.forks>2</test.jvm.forks>
@@ -202,7 +204,7 @@
             <quiet>true</quiet>
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
-            <skippedModules>murmuration-sample-app,murmuration-examples,murmuration-agent,murmuration-lab,murmuration-benchmarks</skippedModules>
+            <skippedModules>murmuration-test-report,murmuration-sample-app,murmuration-examples,murmuration-agent,murmuration-lab,murmuration-benchmarks</skippedModules>
             <sourceFileIncludes>
               <sourceFileInclude>io/murmuration/failuredetector/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/gossip/rumour/*.java</sourceFileInclude>
@@ -358,6 +360,7 @@
           <!-- What is given to Maven as -Dmurmuration.… reaches the tests too: Surefire passes user properties on. -->
           <systemPropertyVariables>
             <murmuration.root>${maven.multiModuleProjectDirectory}</murmuration.root>
+            <murmuration.results>${test.results}</murmuration.results>
             <murmuration.build.java>${java.home}</murmuration.build.java>
           </systemPropertyVariables>
         </configuration>
@@ -450,6 +453,17 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Every module with tests shows the logs of those that fail, and no others. -->
+      <id>test-report</id>
+      <activation>
+        <property><name>!quick</name></property>
+        <file><exists>${basedir}/src/test/java</exists></file>
+      </activation>
+      <dependencies>
+        <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-test-report</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!--
         Classes and jars without any check, in a folder of their own: for the launcher, and for who installs the

@@ -15,8 +15,14 @@ import org.junit.jupiter.api.Test;
 class BomTest {
 
     /** Modules that are programs. */
-    private static final List<String> PROGRAMS =
-            List.of("libraries/bom", "sample-app", "examples", "tooling/agent", "tooling/lab", "tooling/benchmarks");
+    private static final List<String> PROGRAMS = List.of(
+            "libraries/bom",
+            "sample-app",
+            "examples",
+            "tooling/test-report",
+            "tooling/agent",
+            "tooling/lab",
+            "tooling/benchmarks");
 
     private final String bom = read("libraries/bom/pom.xml");
     private final String project = read("pom.xml");

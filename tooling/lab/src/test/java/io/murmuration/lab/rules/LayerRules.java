@@ -46,6 +46,7 @@ final class LayerRules {
             Map.entry("bucket4j", List.of("consensus")),
             Map.entry("etcd", List.of("security", "gossip", "membership", "consensus")),
             Map.entry("fencing", List.of()),
+            Map.entry("testreport", List.of()),
             Map.entry("micrometer", with("management")),
             Map.entry("spring", with("management", "micrometer")),
             Map.entry("testkit", LIBRARIES),

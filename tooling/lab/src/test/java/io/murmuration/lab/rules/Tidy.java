@@ -98,6 +98,7 @@ final class Tidy {
                 || path.startsWith("tooling/lab/")
                 || path.startsWith("sample-app/")
                 || path.startsWith("examples/")
+                || path.startsWith("tooling/test-report/")
                 || path.startsWith("tooling/benchmarks/");
     }
 
