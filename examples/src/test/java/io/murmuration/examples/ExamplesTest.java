@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example with its command. It must end by itself, and log no error. */
 @Tag("process")
+@Tag("turn-3")
 class ExamplesTest {
 
     @TempDir

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -116,6 +117,7 @@ class DeploymentsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("turn-0")
     void aThousandRestartsTakeConstantMemoryAndKeepEachCount(boolean inOrder) {
         Host<Replication> stays = ready("stays");
         long most = 0;

@@ -121,6 +121,7 @@ class TransientInstancesTest {
 
     @Test
     @Tag("process")
+    @Tag("turn-0")
     void anInstanceIsNotReadyWhileItsHeapCannotHoldTheStore(@TempDir Path folder) throws Exception {
         try (ConfigurableApplicationContext old = first()) {
             int keys = 28;

@@ -25,4 +25,9 @@ public final class LabMain {
     public static CommandLine commandLine() {
         return Murmuration.commandLine(FURTHER);
     }
+
+    /** Returns the command line for these arguments, which is there sooner. */
+    public static CommandLine commandLine(String[] arguments) {
+        return Murmuration.commandLine(arguments, FURTHER);
+    }
 }

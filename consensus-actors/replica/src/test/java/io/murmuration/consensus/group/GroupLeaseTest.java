@@ -47,6 +47,34 @@ class GroupLeaseTest {
     }
 
     @Test
+    void leasesLeaveTheLastPlacesToSessions() {
+        GroupSettings.Limits usual = GroupSettings.Limits.DEFAULT;
+        cluster = new Cluster(
+                1,
+                1,
+                new GroupSettings.Limits(
+                        usual.turnEffort(),
+                        usual.snapshotEntries(),
+                        usual.snapshotBytes(),
+                        0,
+                        usual.hashEvery(),
+                        2_000,
+                        100,
+                        usual.maxTtlMillis(),
+                        usual.sessionWindow()));
+        Node leader = cluster.leader();
+        long leases = 0;
+        while (cluster.ask(leader, new Request.OpenSession(cluster.nextId(), leases + 1, 60_000, true))
+                instanceof Response.Done) {
+            leases++;
+        }
+
+        assertThat(leases).isEqualTo(1_998);
+        assertThat(cluster.open(leader, 5_000, 60_000)).isInstanceOf(Response.Done.class);
+        assertThat(cluster.open(leader, 5_001, 60_000)).isInstanceOf(Response.Done.class);
+    }
+
+    @Test
     void aRetryOfACreationSucceedsAndAnotherCreationDoesNot() {
         assertThat(isCreated(create(60_000, 1))).isTrue();
         restartAfter(Duration.ZERO);

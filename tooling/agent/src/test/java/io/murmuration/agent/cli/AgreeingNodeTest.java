@@ -89,7 +89,7 @@ class AgreeingNodeTest {
     private int run(String... arguments) {
         out = new StringWriter();
         err = new StringWriter();
-        CommandLine line = Murmuration.commandLine();
+        CommandLine line = Murmuration.commandLine(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         List<String> all = new ArrayList<>(List.of(arguments));

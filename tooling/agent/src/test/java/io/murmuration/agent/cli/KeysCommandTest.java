@@ -54,7 +54,7 @@ class KeysCommandTest {
     /** Runs the command in the folder, and returns what it has printed. */
     private String run(int expected, String cluster, String... arguments) {
         StringWriter printed = new StringWriter();
-        CommandLine line = Murmuration.commandLine();
+        CommandLine line = Murmuration.commandLine(new String[] {"keys"});
         line.setOut(new PrintWriter(printed, true));
         line.setErr(new PrintWriter(printed, true));
         List<String> all = new ArrayList<>(List.of("keys", cluster));

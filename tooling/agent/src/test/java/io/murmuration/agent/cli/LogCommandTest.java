@@ -51,7 +51,7 @@ class LogCommandTest {
     }
 
     private int run(String... arguments) {
-        CommandLine line = Murmuration.commandLine();
+        CommandLine line = Murmuration.commandLine(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -12,6 +12,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ class CompareAlgorithmsCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consensus", "election", "lock", "commit"})
+    @Tag("turn-4")
     void theManualHasTheTableThatIsPrinted(String problem) throws IOException {
         assertThat(run("compare " + problem)).isEqualTo(ExitCode.OK);
 

@@ -25,7 +25,7 @@ class MurmurationTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        CommandLine line = LabMain.commandLine();
+        CommandLine line = LabMain.commandLine(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -28,7 +28,7 @@ class SimulateScenarioCommandTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        CommandLine line = LabMain.commandLine();
+        CommandLine line = LabMain.commandLine(arguments);
         line.setOut(new PrintWriter(out, true));
         line.setErr(new PrintWriter(err, true));
         return line.execute(arguments);

@@ -8,6 +8,7 @@ import io.murmuration.lab.simulation.SeedRun;
 import io.murmuration.lab.simulation.SeedSimulator;
 import io.murmuration.lab.simulation.Timeline;
 import java.util.LongSummaryStatistics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    @Tag("turn-0")
     void theLeaderOf500InstancesSendsNoMoreThanThatOfFive() {
         int writes = 100;
         Deployment small = new Deployment(DeployPlan.quiet(5), Timeline.NONE);

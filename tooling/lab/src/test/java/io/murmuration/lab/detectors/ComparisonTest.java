@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +15,7 @@ class ComparisonTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOSS_20", "SPLIT"})
+    @Tag("turn-4")
     void atEqualDetectionTimeMurmurationHasTheFewestFalseDeaths(Scenario scenario) {
         List<Comparison.Row> rows = Comparison.play(SMALL, scenario);
         Outcome own = rows.get(0).outcome();
@@ -40,6 +42,7 @@ class ComparisonTest {
     }
 
     @Test
+    @Tag("turn-4")
     void anIdleNodeSendsTheSameInALargerCluster() {
         int nodes = Math.min(Integer.getInteger("murmuration.nodes", 150), Comparison.MAX_NODES);
         Outcome.Traffic small = Comparison.idle(SMALL, Detector.MURMURATION);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the two lines of {@code docs/reference/performance.md} that make and use an archive of
  * classes.
  */
+@Tag("turn-3")
 class ClassArchiveTest {
 
     private static final Pattern LINE = Pattern.compile("(?m)^java (.*app\\.jsa) -jar app\\.jar$");

@@ -79,7 +79,8 @@ class DocumentsTest {
                 shown++;
                 try {
                     if (!arguments.isEmpty()) {
-                        LabMain.commandLine().parseArgs(arguments.toArray(String[]::new));
+                        String[] words = arguments.toArray(String[]::new);
+                        LabMain.commandLine(words).parseArgs(words);
                     }
                 } catch (CommandLine.ParameterException e) {
                     refused.add(documents.name(file) + ": ./murmuration " + String.join(" ", arguments) + ": "

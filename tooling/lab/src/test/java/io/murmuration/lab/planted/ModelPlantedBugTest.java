@@ -6,6 +6,7 @@ import io.murmuration.lab.compare.Algorithm;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -18,6 +19,7 @@ class ModelPlantedBugTest {
     private final KnownSeeds known = KnownSeeds.of(sources);
 
     @TestFactory
+    @Tag("turn-4")
     Stream<DynamicTest> theSimulatorFinds() {
         return ModelBugs.all().stream().map(bug -> DynamicTest.dynamicTest(bug.toString(), () -> isFound(bug)));
     }

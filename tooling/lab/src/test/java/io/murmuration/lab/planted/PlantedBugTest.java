@@ -23,6 +23,7 @@ class PlantedBugTest {
     private final KnownSeeds known = KnownSeeds.of(sources);
 
     @TestFactory
+    @Tag("turn-1")
     Stream<DynamicTest> theSimulatorFinds() {
         return PlantedBugs.all().stream().map(this::isFound);
     }
@@ -58,6 +59,16 @@ class PlantedBugTest {
         List<String> names = PlantedBugs.all().stream().map(Bug::name).toList();
 
         assertThat(names).doesNotHaveDuplicates().hasSizeGreaterThan(60);
+    }
+
+    /** The simulators look for the bugs in turns, but a change of the code shows here at once. */
+    @Test
+    void everyBugOfEverySimulatorFitsTheSource() {
+        Stream<Bug> others = Stream.of(PlantedBugs.all(), ModelBugs.all(), DeploymentBugs.ALL, SpaceBugs.ALL)
+                .flatMap(List::stream);
+
+        assertThat(Stream.concat(others, StackPlantedBugTest.bugs()))
+                .allSatisfy(bug -> assertThat(sources.with(bug)).isNotEmpty());
     }
 
     @Test

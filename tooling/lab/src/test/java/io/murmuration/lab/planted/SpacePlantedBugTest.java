@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted in the bounds of disk and heap is found by the simulator of space. */
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
+@Tag("turn-1")
 class SpacePlantedBugTest {
 
     private static final long SEEDS = 2_000;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted above the Raft core is found by the whole-stack simulator. */
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
+@Tag("turn-3")
 class StackPlantedBugTest {
 
     private static final long SEEDS = 2_000;
@@ -25,7 +27,7 @@ class StackPlantedBugTest {
         return bugs().map(this::isFound);
     }
 
-    private static Stream<Bug> bugs() {
+    static Stream<Bug> bugs() {
         return Stream.of(StackBugs.ALL, LockBugs.ALL, WorkerBugs.ALL, RecipeBugs.ALL)
                 .flatMap(List::stream);
     }

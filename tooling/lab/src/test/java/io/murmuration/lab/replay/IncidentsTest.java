@@ -263,6 +263,7 @@ class IncidentsTest {
     /** 64 MB of records, and a heap of 48 MB. */
     @Test
     @Tag("process")
+    @Tag("turn-4")
     void aReplayHasOneFileInMemoryAtATime() throws IOException, InterruptedException {
         RecordFolder records = RecordFolder.written(folder, 64 << 20, new RecordClock(() -> 0, () -> 0));
         for (int i = 0; i < 16; i++) {

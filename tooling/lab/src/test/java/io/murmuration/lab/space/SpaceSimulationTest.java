@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SpaceSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new SpaceSeeds();
-    private static final int SEEDS = Integer.getInteger("murmuration.seeds", 200);
+    private static final int SEEDS = Integer.getInteger("murmuration.seeds", 80);
     private static final int FIRST = 1 + SEEDS * Integer.getInteger("murmuration.turn", 0);
 
     @Test

@@ -10,6 +10,7 @@ import io.murmuration.lab.simulation.SeedSimulator;
 import io.murmuration.lab.simulation.Timeline;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,6 +55,7 @@ class StackSimulationTest {
     }
 
     @Test
+    @Tag("turn-0")
     void theSumsDoNotDependOnTheNumberOfThreads() {
         SeedReport alone = SIMULATOR.run(1, 6, new SeedPool.Limits(1, Long.MAX_VALUE / 2, done -> {}));
         SeedReport three = SIMULATOR.run(1, 6, new SeedPool.Limits(3, Long.MAX_VALUE / 2, done -> {}));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 class RandomFaultsTest {
 
-    private static final int SEEDS = Integer.getInteger("murmuration.seeds", 80);
+    private static final int SEEDS = Integer.getInteger("murmuration.seeds", 30);
     private static final Duration LENGTH = Duration.ofMinutes(3);
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * What users are promised of a cluster. The property {@code murmuration.nodes} sets how many
  * members it has; the full figures come with {@code -DexcludedGroups=none}.
  */
+@Tag("turn-0")
 class SwimScenarioTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

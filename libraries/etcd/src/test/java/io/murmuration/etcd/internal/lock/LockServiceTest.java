@@ -276,7 +276,7 @@ class LockServiceTest {
         List<MemoryPort> ports = cluster.nodes().stream()
                 .map(each -> new MemoryPort(cluster, each))
                 .toList();
-        for (int seed = 0; seed < Integer.getInteger("murmuration.seeds", 12); seed++) {
+        for (int seed = 0; seed < Integer.getInteger("murmuration.seeds", 48) / 4; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             String name = "history-" + seed;
             List<Contender> all = List.of(new Contender(), new Contender(), new Contender());

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
@@ -133,6 +134,7 @@ class LiveConsoleTest extends InBrowser {
     }
 
     @Test
+    @Tag("turn-2")
     void aNodeThatHangsIsShownAndFollowedAgainLater() throws IOException {
         StubNode node = new StubNode();
         node.view = StubNode.view(1, StubNode.member("alpha", MemberState.ALIVE));
