@@ -82,10 +82,10 @@
     <!-- Where a build writes. The launcher builds elsewhere than `verify`, so that neither disturbs the other. -->
     <build.folder>target</build.folder>
     <!--
-      .ci/run runs `faults` (processes under faults), `upgrade` (from an earlier commit) and `consumers` (applications
+      .ci/run runs `slow`, `faults` (processes under faults), `upgrade` (from an earlier commit) and `consumers` (applications
       with the installed libraries) too, and one of the turns, but not `long`.
     -->
-    <excludedGroups>long,upgrade,faults,consumers,turn-0,turn-1,turn-2,turn-3,turn-4</excludedGroups>
+    <excludedGroups>long,slow,upgrade,faults,consumers,turn-0,turn-1,turn-2,turn-3,turn-4</excludedGroups>
     <!-- Tests are short: the first compiler suffices, if it has room for its code. 4 pays with thousands of seeds. -->
     <test.jvm.tier>1</test.jvm.tier>
     <test.results>${maven.multiModuleProjectDirectory}/target/test-results</test.results>

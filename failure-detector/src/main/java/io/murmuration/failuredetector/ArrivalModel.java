@@ -43,7 +43,7 @@ public sealed interface ArrivalModel permits ArrivalModel.Normal, ArrivalModel.L
     record Normal(double meanNanos, double deviationNanos) implements ArrivalModel {
 
         public Normal {
-            Bounds.check(meanNanos >= 0 && meanNanos <= LONGEST, "meanNanos must be a time", meanNanos);
+            Checks.check(meanNanos >= 0 && meanNanos <= LONGEST, "meanNanos must be a time", meanNanos);
             checkPositive(deviationNanos, "deviationNanos must be at least one");
         }
 
@@ -68,7 +68,7 @@ public sealed interface ArrivalModel permits ArrivalModel.Normal, ArrivalModel.L
 
         public LogNormal {
             checkPositive(medianNanos, "medianNanos must be at least one");
-            Bounds.check(sigma >= 1e-3 && sigma <= 100, "sigma must be from 0.001 to 100", sigma);
+            Checks.check(sigma >= 1e-3 && sigma <= 100, "sigma must be from 0.001 to 100", sigma);
         }
 
         @Override
@@ -79,7 +79,7 @@ public sealed interface ArrivalModel permits ArrivalModel.Normal, ArrivalModel.L
 
         @Override
         public double elapsedAt(double phi) {
-            Bounds.check(phi >= 0 && phi <= Double.MAX_VALUE, "phi must be finite and not negative", phi);
+            Checks.check(phi >= 0 && phi <= Double.MAX_VALUE, "phi must be finite and not negative", phi);
             return phi == 0 ? 0 : bounded(medianNanos * StrictMath.exp(NormalTail.deviationsAt(phi) * sigma));
         }
     }
@@ -105,7 +105,7 @@ public sealed interface ArrivalModel permits ArrivalModel.Normal, ArrivalModel.L
 
         @Override
         public double elapsedAt(double phi) {
-            Bounds.check(phi >= 0 && phi <= Double.MAX_VALUE, "phi must be finite and not negative", phi);
+            Checks.check(phi >= 0 && phi <= Double.MAX_VALUE, "phi must be finite and not negative", phi);
             return bounded(phi * LN_10 * meanNanos);
         }
     }
@@ -114,12 +114,12 @@ public sealed interface ArrivalModel permits ArrivalModel.Normal, ArrivalModel.L
     double LONGEST = Long.MAX_VALUE;
 
     private static double checked(double elapsedNanos) {
-        Bounds.check(elapsedNanos >= 0 && elapsedNanos <= LONGEST, "elapsedNanos must be a time", elapsedNanos);
+        Checks.check(elapsedNanos >= 0 && elapsedNanos <= LONGEST, "elapsedNanos must be a time", elapsedNanos);
         return elapsedNanos;
     }
 
     private static void checkPositive(double nanos, String demand) {
-        Bounds.check(nanos >= 1 && nanos <= LONGEST, demand, nanos);
+        Checks.check(nanos >= 1 && nanos <= LONGEST, demand, nanos);
     }
 
     private static double bounded(double nanos) {

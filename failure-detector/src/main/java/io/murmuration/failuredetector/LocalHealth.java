@@ -28,7 +28,7 @@ public final class LocalHealth {
      *     #WORST}
      */
     public void failed(int points) {
-        Bounds.check(points >= 0, "points must not be negative", points);
+        Checks.check(points >= 0, "points must not be negative", points);
         score = Math.min(WORST, score + Math.min(WORST, points));
     }
 
@@ -39,7 +39,7 @@ public final class LocalHealth {
 
     /** Returns {@code timeoutNanos · (1 + score)}, at most {@link Long#MAX_VALUE}. */
     public long stretch(long timeoutNanos) {
-        Bounds.check(timeoutNanos >= 0, "timeoutNanos must not be negative", timeoutNanos);
+        Checks.check(timeoutNanos >= 0, "timeoutNanos must not be negative", timeoutNanos);
         return timeoutNanos > Long.MAX_VALUE / (1 + score) ? Long.MAX_VALUE : timeoutNanos * (1 + score);
     }
 }

@@ -55,7 +55,7 @@ public final class NormalTail {
      * below 10⁻³⁰⁰ and 10¹⁵⁰ for φ above 10²⁹⁹.
      */
     public static double deviationsAt(double phi) {
-        Bounds.check(phi >= 0 && phi <= Double.MAX_VALUE, "phi must be finite and not negative", phi);
+        Checks.check(phi >= 0 && phi <= Double.MAX_VALUE, "phi must be finite and not negative", phi);
         if (phi < MIN_PHI) {
             return NEAREST;
         }

@@ -27,13 +27,13 @@ public final class PathEstimate {
     public record Settings(Duration minTimeout, Duration maxTimeout, Duration minDeviation, double phi) {
 
         public Settings {
-            Bounds.check(minTimeout.compareTo(Duration.ZERO) > 0, "minTimeout must be above zero", minTimeout);
-            Bounds.check(maxTimeout.compareTo(minTimeout) >= 0, "maxTimeout must not be below minTimeout", maxTimeout);
-            Bounds.check(maxTimeout.compareTo(Duration.ofHours(1)) <= 0, "maxTimeout must be at most 1 h", maxTimeout);
-            Bounds.check(minDeviation.compareTo(Duration.ZERO) > 0, "minDeviation must be above zero", minDeviation);
-            Bounds.check(
+            Checks.check(minTimeout.compareTo(Duration.ZERO) > 0, "minTimeout must be above zero", minTimeout);
+            Checks.check(maxTimeout.compareTo(minTimeout) >= 0, "maxTimeout must not be below minTimeout", maxTimeout);
+            Checks.check(maxTimeout.compareTo(Duration.ofHours(1)) <= 0, "maxTimeout must be at most 1 h", maxTimeout);
+            Checks.check(minDeviation.compareTo(Duration.ZERO) > 0, "minDeviation must be above zero", minDeviation);
+            Checks.check(
                     minDeviation.compareTo(maxTimeout) <= 0, "minDeviation must not exceed maxTimeout", minDeviation);
-            Bounds.check(phi >= 0.5 && phi <= 100, "phi must be from 0.5 to 100", phi);
+            Checks.check(phi >= 0.5 && phi <= 100, "phi must be from 0.5 to 100", phi);
         }
 
         /**
@@ -77,7 +77,7 @@ public final class PathEstimate {
      * @throws IllegalArgumentException if {@code rttNanos} is negative
      */
     public void answered(long rttNanos) {
-        Bounds.check(rttNanos >= 0, "rttNanos must not be negative", rttNanos);
+        Checks.check(rttNanos >= 0, "rttNanos must not be negative", rttNanos);
         if (answeredOnce) {
             rttDeviationNanos += (Math.abs(rttNanos - roundTripNanos) - rttDeviationNanos) * DEVIATION_GAIN;
             roundTripNanos += (rttNanos - roundTripNanos) * ROUND_TRIP_GAIN;

@@ -28,10 +28,10 @@ public final class PauseMeter {
 
         public Settings {
             Duration hour = Duration.ofHours(1);
-            Bounds.check(tick.compareTo(Duration.ZERO) > 0, "tick must be above zero", tick);
-            Bounds.check(tick.compareTo(hour) <= 0, "tick must be at most 1 h", tick);
-            Bounds.check(minPause.compareTo(Duration.ZERO) > 0, "minPause must be above zero", minPause);
-            Bounds.check(minPause.compareTo(hour) <= 0, "minPause must be at most 1 h", minPause);
+            Checks.check(tick.compareTo(Duration.ZERO) > 0, "tick must be above zero", tick);
+            Checks.check(tick.compareTo(hour) <= 0, "tick must be at most 1 h", tick);
+            Checks.check(minPause.compareTo(Duration.ZERO) > 0, "minPause must be above zero", minPause);
+            Checks.check(minPause.compareTo(hour) <= 0, "minPause must be at most 1 h", minPause);
         }
 
         /**
@@ -82,7 +82,7 @@ public final class PauseMeter {
      * @throws IllegalArgumentException if time goes back; nothing is recorded then
      */
     public long ran(long nowNanos) {
-        long pauseNanos = settings.pauseNanos(Bounds.elapsedNanos(lastNanos, nowNanos));
+        long pauseNanos = settings.pauseNanos(Checks.elapsedNanos(lastNanos, nowNanos));
         lastNanos = nowNanos;
         if (pauseNanos > 0) {
             learn(StrictMath.log((double) pauseNanos), nowNanos);
@@ -97,7 +97,7 @@ public final class PauseMeter {
      * @throws IllegalArgumentException if time goes back
      */
     public void ranSteadily(long nowNanos) {
-        Bounds.elapsedNanos(lastNanos, nowNanos);
+        Checks.elapsedNanos(lastNanos, nowNanos);
         lastNanos = nowNanos;
     }
 
@@ -107,7 +107,7 @@ public final class PauseMeter {
      * @throws IllegalArgumentException if that is before the last call of {@link #ran}
      */
     public PauseProfile profile(long nowNanos) {
-        double decay = decay(Bounds.elapsedNanos(lastNanos, nowNanos) + (lastNanos - decayedAtNanos));
+        double decay = decay(Checks.elapsedNanos(lastNanos, nowNanos) + (lastNanos - decayedAtNanos));
         double n = samples * decay;
         double exposure = exposureNanos(decay);
         double priorLog = StrictMath.log(PauseProfile.assumed().medianNanos());

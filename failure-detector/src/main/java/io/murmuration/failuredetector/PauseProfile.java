@@ -29,12 +29,12 @@ public record PauseProfile(double medianNanos, double sigma, double perHour) {
     private static final int SHORT_LEVELS = 65_535;
 
     public PauseProfile {
-        Bounds.check(
+        Checks.check(
                 medianNanos >= MIN_MEDIAN_NANOS && medianNanos <= MAX_MEDIAN_NANOS,
                 "medianNanos must be from 1 ms to 10 s",
                 medianNanos);
-        Bounds.check(sigma >= MIN_SIGMA && sigma <= MAX_SIGMA, "sigma must be from 0.1 to 2.5", sigma);
-        Bounds.check(
+        Checks.check(sigma >= MIN_SIGMA && sigma <= MAX_SIGMA, "sigma must be from 0.1 to 2.5", sigma);
+        Checks.check(
                 perHour >= MIN_PER_HOUR && perHour <= MAX_PER_HOUR, "perHour must be from 0.001 to 1000000", perHour);
     }
 
@@ -105,7 +105,7 @@ public record PauseProfile(double medianNanos, double sigma, double perHour) {
      * @throws IllegalArgumentException if {@code falseAlarmsPerHour} is not above zero
      */
     public double phiAt(double falseAlarmsPerHour) {
-        Bounds.check(
+        Checks.check(
                 falseAlarmsPerHour >= Double.MIN_NORMAL && falseAlarmsPerHour <= Double.MAX_VALUE,
                 "falseAlarmsPerHour must be above zero and finite",
                 falseAlarmsPerHour);

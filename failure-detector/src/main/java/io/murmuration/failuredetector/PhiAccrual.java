@@ -44,16 +44,16 @@ public final class PhiAccrual {
             Rhythm rhythm, int memory, Duration expectedInterval, Duration minDeviation, Duration pause) {
 
         public Settings {
-            Bounds.check(memory >= 2 && memory <= 10_000, "memory must be from 2 to 10000", memory);
-            Bounds.check(isPositive(expectedInterval), "expectedInterval must be above zero", expectedInterval);
-            Bounds.check(isPositive(minDeviation), "minDeviation must be above zero", minDeviation);
-            Bounds.check(!pause.isNegative(), "pause must not be negative", pause);
-            Bounds.check(pause.compareTo(LONGEST) <= 0, "pause must be at most a year", pause);
-            Bounds.check(
+            Checks.check(memory >= 2 && memory <= 10_000, "memory must be from 2 to 10000", memory);
+            Checks.check(isPositive(expectedInterval), "expectedInterval must be above zero", expectedInterval);
+            Checks.check(isPositive(minDeviation), "minDeviation must be above zero", minDeviation);
+            Checks.check(!pause.isNegative(), "pause must not be negative", pause);
+            Checks.check(pause.compareTo(LONGEST) <= 0, "pause must be at most a year", pause);
+            Checks.check(
                     expectedInterval.compareTo(LONGEST) <= 0,
                     "expectedInterval must be at most a year",
                     expectedInterval);
-            Bounds.check(minDeviation.compareTo(LONGEST) <= 0, "minDeviation must be at most a year", minDeviation);
+            Checks.check(minDeviation.compareTo(LONGEST) <= 0, "minDeviation must be at most a year", minDeviation);
         }
 
         /** Creates settings with {@link Rhythm#NORMAL}. */
@@ -90,7 +90,7 @@ public final class PhiAccrual {
         // The paper keeps a window of intervals. Exponential weights cover the same time with two
         // numbers instead of a thousand, and do not drift (Finch, "Incremental calculation of
         // weighted mean and variance", 2009).
-        double surplus = Bounds.elapsedNanos(lastNanos, nowNanos) - meanNanos;
+        double surplus = Checks.elapsedNanos(lastNanos, nowNanos) - meanNanos;
         double step = surplus / settings.memory();
         meanNanos += step;
         varianceSquaredNanos = (varianceSquaredNanos + surplus * step) * (1 - 1.0 / settings.memory());
@@ -99,7 +99,7 @@ public final class PhiAccrual {
 
     /** Adds a heartbeat after an outage. Its interval is not learned. */
     public void recover(long nowNanos) {
-        lastNanos += Bounds.elapsedNanos(lastNanos, nowNanos);
+        lastNanos += Checks.elapsedNanos(lastNanos, nowNanos);
     }
 
     /**
@@ -107,7 +107,7 @@ public final class PhiAccrual {
      * silence.
      */
     public double phi(long nowNanos) {
-        double silenceNanos = Bounds.elapsedNanos(lastNanos, nowNanos);
+        double silenceNanos = Checks.elapsedNanos(lastNanos, nowNanos);
         return model().phi(Math.max(0, silenceNanos - pauseNanos));
     }
 

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -18,6 +19,7 @@ class ChatCommandTest {
     private final StringWriter err = new StringWriter();
 
     @Test
+    @Tag("slow")
     void pipedItPrintsPlainLinesAndLeavesAtTheEndOfItsInput() {
         int code = run("hello\n/who\n/rooms\n/dance\n", "--plain", "--name", "alice", "--bind", "127.0.0.1:0");
 

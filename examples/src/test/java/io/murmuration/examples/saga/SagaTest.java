@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -184,6 +185,7 @@ class SagaTest {
 
     /** All trips share two crashes: of the leader of the store, and of a follower. */
     @Test
+    @Tag("slow")
     void eachEffectHappensOnceWhereverAWorkerAndItsSuccessorAreKilled() throws SQLException {
         Map<String, List<Integer>> kills = new LinkedHashMap<>();
         for (int refusing = 0; refusing <= NONE_REFUSES; refusing++) {

@@ -3,7 +3,7 @@ package io.murmuration.services;
 import io.murmuration.services.api.Balancing;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.api.ServiceView;
-import io.murmuration.services.catalog.Choice;
+import io.murmuration.services.catalog.InstanceChoice;
 import io.murmuration.services.internal.ServiceFeed;
 import java.time.Duration;
 import java.util.HashSet;
@@ -78,11 +78,11 @@ public final class Balancer implements AutoCloseable {
                 : all.stream().filter(each -> !avoided.containsKey(each.id())).toList();
         List<ServiceInstance> usable = others.isEmpty() ? all : others;
         if (balancing == Balancing.SAME_ZONE_FIRST) {
-            usable = Choice.near(usable, zone);
+            usable = InstanceChoice.near(usable, zone);
         }
         boolean hashed = balancing == Balancing.CONSISTENT_HASH;
         known = new Known(
-                usable, hashed ? usable.stream().mapToLong(Choice::hash).toArray() : new long[0]);
+                usable, hashed ? usable.stream().mapToLong(InstanceChoice::hash).toArray() : new long[0]);
     }
 
     /**
@@ -119,9 +119,9 @@ public final class Balancer implements AutoCloseable {
         }
         return Optional.of(
                 switch (balancing) {
-                    case CONSISTENT_HASH -> Choice.ofKey(now.instances(), now.hashes(), key);
+                    case CONSISTENT_HASH -> InstanceChoice.ofKey(now.instances(), now.hashes(), key);
                     case LEAST_LATENCY -> faster(now.instances());
-                    default -> Choice.ofTurn(now.instances(), turn.getAndIncrement());
+                    default -> InstanceChoice.ofTurn(now.instances(), turn.getAndIncrement());
                 });
     }
 

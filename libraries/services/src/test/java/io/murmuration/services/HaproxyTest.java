@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real HAProxy with the configuration of the manual follows a service by DNS. */
 @Tag("process")
+@Tag("slow")
 class HaproxyTest {
 
     private static final String SETTINGS = """

@@ -36,6 +36,7 @@ class ManyInstancesTest {
     }
 
     @Test
+    @Tag("slow")
     void ofTenThousandInstancesAHundredChangeEachSecondForLessThan50EntriesASecond(Cluster cluster) {
         List<Registration> all = new ArrayList<>();
         for (Node node : cluster.nodes()) {

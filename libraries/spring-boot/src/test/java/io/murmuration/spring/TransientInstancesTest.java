@@ -99,6 +99,7 @@ class TransientInstancesTest {
     }
 
     @Test
+    @Tag("slow")
     void springWaitsForTheFinalBackupOfAnInstanceWithoutNameAndDirectory(@TempDir Path folder) throws IOException {
         Path yaml = Files.writeString(folder.resolve("application.yml"), """
                 murmuration.consensus:

@@ -37,7 +37,7 @@ final class ArteryTransportActor extends AbstractBehavior<TransportCommand> {
     }
 
     private final Map<Address, ActorRef<TransportCommand>> peers = new LeastRecentlyUsed<>(MAX_PEERS);
-    private final Map<Peer, Freshness> freshness = new LeastRecentlyUsed<>(MAX_PEERS);
+    private final Map<Peer, DelayedPackets> freshness = new LeastRecentlyUsed<>(MAX_PEERS);
     private final ActorRefResolver resolver;
     private final Address self;
     private final String system;
@@ -111,7 +111,8 @@ final class ArteryTransportActor extends AbstractBehavior<TransportCommand> {
     private boolean isFresh(Address from, ArteryPacket packet) {
         long nowNanos = nanoClock.getAsLong();
         return freshness
-                .computeIfAbsent(new Peer(from, packet.life()), peer -> new Freshness(packet.sentNanos(), nowNanos))
+                .computeIfAbsent(
+                        new Peer(from, packet.life()), peer -> new DelayedPackets(packet.sentNanos(), nowNanos))
                 .isFresh(packet.sentNanos(), nowNanos);
     }
 

@@ -3,7 +3,7 @@ package io.murmuration.consensus.client;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.client.LeaderTracker.Endpoint;
 import io.murmuration.consensus.exchange.Request;
-import io.murmuration.consensus.session.SessionClock;
+import io.murmuration.consensus.session.SessionValidity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -266,7 +266,7 @@ abstract sealed class Call {
             for (ClientSession session : sessions) {
                 if (session.wantsRenewal()) {
                     ids[count++] = session.id;
-                    SessionClock clock = session.clock;
+                    SessionValidity clock = session.clock;
                     if (clock != null) {
                         clock.sent(sentNanos);
                     }

@@ -1,7 +1,7 @@
 package io.murmuration.consensus.client;
 
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.session.SessionClock;
+import io.murmuration.consensus.session.SessionValidity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ final class ClientSession {
 
     /** Null until the session is open. */
     @Nullable
-    SessionClock clock;
+    SessionValidity clock;
 
     private Call.@Nullable Command[] window = new Call.Command[16];
     private long nextSequence = 1;

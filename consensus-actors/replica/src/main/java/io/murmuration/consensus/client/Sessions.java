@@ -6,9 +6,9 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.IdMap;
-import io.murmuration.consensus.session.SessionClock;
 import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
+import io.murmuration.consensus.session.SessionValidity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -124,7 +124,7 @@ final class Sessions {
     }
 
     private void confirm(ClientSession session, long sentNanos, long nowNanos) {
-        SessionClock clock = session.clock;
+        SessionValidity clock = session.clock;
         if (clock != null && byId.get(session.id) == session) {
             changeState(session, clock.confirmed(sentNanos, nowNanos), nowNanos);
         }
@@ -135,7 +135,7 @@ final class Sessions {
      * may have expired, a keep-alive checks that first.
      */
     void opened(Call.Plain call, ClientSession session, Response answer, long nowNanos) {
-        SessionClock clock = clock(session, call.firstSentNanos);
+        SessionValidity clock = clock(session, call.firstSentNanos);
         if (clock.isValid(nowNanos) && !clock.isKeepAliveDue(nowNanos)) {
             activate(session, clock, answer, nowNanos);
             return;
@@ -146,11 +146,11 @@ final class Sessions {
         sendKeepAlive(nowNanos);
     }
 
-    private SessionClock clock(ClientSession session, long sentNanos) {
-        return new SessionClock(session.ttlMillis, settings.driftRatio(), settings.suspectRatio(), sentNanos);
+    private SessionValidity clock(ClientSession session, long sentNanos) {
+        return new SessionValidity(session.ttlMillis, settings.driftRatio(), settings.suspectRatio(), sentNanos);
     }
 
-    private void activate(ClientSession session, SessionClock clock, Response answer, long nowNanos) {
+    private void activate(ClientSession session, SessionValidity clock, Response answer, long nowNanos) {
         Call.Plain opening = session.opening;
         session.clock = clock;
         session.opening = null;
@@ -194,7 +194,7 @@ final class Sessions {
             ClientSession session = byId.get(id);
             Response opened = session == null ? null : session.opened;
             if (session != null && opened != null) {
-                SessionClock clock = clock(session, answered.sentNanos);
+                SessionValidity clock = clock(session, answered.sentNanos);
                 if (clock.isValid(nowNanos)) {
                     activate(session, clock, opened, nowNanos);
                 }
@@ -218,7 +218,7 @@ final class Sessions {
 
     /** Handles a replica's report that a session does not exist. */
     void ended(ClientSession session, long nowNanos) {
-        SessionClock clock = session.clock;
+        SessionValidity clock = session.clock;
         if (byId.get(session.id) != session) {
             return;
         }
@@ -361,7 +361,7 @@ final class Sessions {
     void tick(long nowNanos) {
         reportExpired(nowNanos);
         for (ClientSession session : all) {
-            SessionClock clock = session.clock;
+            SessionValidity clock = session.clock;
             if (session.opened != null || (clock != null && clock.isKeepAliveDue(nowNanos))) {
                 sendKeepAlive(nowNanos);
                 break;
@@ -373,7 +373,7 @@ final class Sessions {
     long idleNanos(long nowNanos) {
         long idle = Long.MAX_VALUE;
         for (ClientSession session : all) {
-            SessionClock clock = session.clock;
+            SessionValidity clock = session.clock;
             if (session.opened != null) {
                 return 0;
             } else if (clock != null && clock.state() != SessionState.LOST) {
@@ -386,7 +386,7 @@ final class Sessions {
     private void reportExpired(long nowNanos) {
         anyClock = false;
         for (ClientSession session : List.copyOf(all)) {
-            SessionClock clock = session.clock;
+            SessionValidity clock = session.clock;
             if (clock == null) {
                 continue;
             }
@@ -425,7 +425,7 @@ final class Sessions {
     /** Returns until when the session is certainly valid; {@code otherwise} if it is not open. */
     long validUntil(long id, long otherwise) {
         ClientSession session = byId.get(id);
-        SessionClock clock = session == null ? null : session.clock;
+        SessionValidity clock = session == null ? null : session.clock;
         return clock == null ? otherwise : clock.validUntil();
     }
 }

@@ -39,7 +39,7 @@ final class CommandHandler {
 
     private final ReplicaContext context;
     private final SessionHandler sessions;
-    private final HeapQuota quota;
+    private final WriteAdmission quota;
     private final Proposals proposals = new Proposals();
     private final List<byte[]> payloads = new ArrayList<>();
 
@@ -51,7 +51,7 @@ final class CommandHandler {
     /** Index of the last entry that was proposed to advance log time; 0 = none. */
     private long timeIndex;
 
-    CommandHandler(ReplicaContext context, SessionHandler sessions, HeapQuota quota) {
+    CommandHandler(ReplicaContext context, SessionHandler sessions, WriteAdmission quota) {
         this.context = context;
         this.sessions = sessions;
         this.quota = quota;

@@ -29,7 +29,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     private static final int MAX_ARRIVED = 65_536;
 
     final SessionHandler sessions;
-    final HeapQuota quota;
+    final WriteAdmission quota;
     final CommandHandler commands;
     final ReadIndexHandler reads;
     final LocalReads localReads;
@@ -51,7 +51,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         users = new UserRequests(context, watches);
         this.confirmations = confirmations;
         sessions = new SessionHandler(context);
-        quota = new HeapQuota(context);
+        quota = new WriteAdmission(context);
         commands = new CommandHandler(context, sessions, quota);
         reads = new ReadIndexHandler(context, this);
         queryExecutor = new QueryExecutor(context, (origin, query, mode) -> takeStale(origin, query, mode, true));

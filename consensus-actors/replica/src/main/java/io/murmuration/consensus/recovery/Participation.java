@@ -68,7 +68,7 @@ public final class Participation {
      * @param leaderless whether its own cluster was just found without a leader
      */
     public boolean follows(long successor, boolean hasLog, boolean leaderless, long nowNanos) {
-        boolean named = successor == next || Lineage.continues(successor, next);
+        boolean named = successor == next || ClusterIdLineage.continues(successor, next);
         return (named && isHeld(nowNanos)) || (leaderless && (named || !hasLog));
     }
 

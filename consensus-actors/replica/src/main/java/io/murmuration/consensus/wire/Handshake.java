@@ -1,6 +1,6 @@
 package io.murmuration.consensus.wire;
 
-import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -114,8 +114,8 @@ public final class Handshake {
         if (otherId == clusterId || otherId == 0 || clusterId == 0) {
             return null;
         }
-        boolean isLater = Lineage.continues(clusterId, otherId);
-        if (isLater || Lineage.continues(otherId, clusterId)) {
+        boolean isLater = ClusterIdLineage.continues(clusterId, otherId);
+        if (isLater || ClusterIdLineage.continues(otherId, clusterId)) {
             return WRONG_CLUSTER + " id: " + Long.toHexString(isLater ? otherId : clusterId) + RECOVERED_AS
                     + Long.toHexString(isLater ? clusterId : otherId) + ", and one of the two nodes has not followed";
         }

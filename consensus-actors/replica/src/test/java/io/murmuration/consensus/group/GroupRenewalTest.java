@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.session.SessionClock;
+import io.murmuration.consensus.session.SessionValidity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -121,7 +121,7 @@ class GroupRenewalTest {
         SplittableRandom random = new SplittableRandom(seed);
         long opening = cluster.now;
         cluster.open(cluster.leader(), SESSION, TTL_MILLIS);
-        SessionClock client = new SessionClock(TTL_MILLIS, 0.05, 0.5, opening);
+        SessionValidity client = new SessionValidity(TTL_MILLIS, 0.05, 0.5, opening);
         List<Sent> sent = new ArrayList<>();
         int nextFault = 0;
 
@@ -156,7 +156,7 @@ class GroupRenewalTest {
         }
     }
 
-    private static boolean confirmed(Sent each, SessionClock client, long now) {
+    private static boolean confirmed(Sent each, SessionValidity client, long now) {
         Response answer = each.to().answer(each.id());
         if (answer instanceof Response.Renewed renewed && renewed.renewed().length == 1) {
             client.confirmed(each.nanos(), now);

@@ -17,9 +17,9 @@ class RecoveryRulesTest {
     /** Its count of recoveries is about to overflow. */
     private static final long FIRST = 0x8123_4567_ff00_0001L;
 
-    private static final long SECOND = Lineage.successorOf(FIRST, -7);
-    private static final long RIVAL = Lineage.successorOf(FIRST, 8);
-    private static final long THIRD = Lineage.successorOf(SECOND, 9);
+    private static final long SECOND = ClusterIdLineage.successorOf(FIRST, -7);
+    private static final long RIVAL = ClusterIdLineage.successorOf(FIRST, 8);
+    private static final long THIRD = ClusterIdLineage.successorOf(SECOND, 9);
 
     /** Replicas 1 to 3 vote, 4 and 5 do not. None knows a leader. */
     private static Answer answer(long replica, long lastTerm, long lastIndex, boolean active) {
@@ -41,13 +41,14 @@ class RecoveryRulesTest {
 
     @Test
     void anIdShowsWhichClusterItContinues() {
-        assertThat(Lineage.continues(SECOND, FIRST)).isTrue();
-        assertThat(Lineage.continues(THIRD, FIRST)).isTrue();
-        assertThat(Lineage.continues(FIRST, SECOND)).isFalse();
-        assertThat(Lineage.continues(RIVAL, SECOND)).isFalse();
-        assertThat(Lineage.continues(SECOND + (1L << 32), FIRST)).isFalse();
-        assertThat(Lineage.newestAfter(FIRST, List.of(FIRST, THIRD, SECOND))).isEqualTo(THIRD);
-        assertThat(Lineage.newestAfter(FIRST, List.of(SECOND, RIVAL))).isZero();
+        assertThat(ClusterIdLineage.continues(SECOND, FIRST)).isTrue();
+        assertThat(ClusterIdLineage.continues(THIRD, FIRST)).isTrue();
+        assertThat(ClusterIdLineage.continues(FIRST, SECOND)).isFalse();
+        assertThat(ClusterIdLineage.continues(RIVAL, SECOND)).isFalse();
+        assertThat(ClusterIdLineage.continues(SECOND + (1L << 32), FIRST)).isFalse();
+        assertThat(ClusterIdLineage.newestAfter(FIRST, List.of(FIRST, THIRD, SECOND)))
+                .isEqualTo(THIRD);
+        assertThat(ClusterIdLineage.newestAfter(FIRST, List.of(SECOND, RIVAL))).isZero();
     }
 
     @Test

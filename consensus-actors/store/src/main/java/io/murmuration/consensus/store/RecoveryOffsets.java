@@ -9,8 +9,9 @@ import io.murmuration.consensus.number.NumberCommand;
 import io.murmuration.consensus.topic.TopicKeys;
 
 /**
- * Moves the numbers of a store that follows another one: see {@link Succession}. All kept revisions
- * move by the same offset, so their order stays. Revisions before the move count as compacted.
+ * Moves the numbers of a store that follows another one: see {@link RevisionContinuation}. All kept
+ * revisions move by the same offset, so their order stays. Revisions before the move count as
+ * compacted.
  *
  * @param startMicros the wall clock at the move
  * @param revision the newest one after the move
@@ -37,7 +38,7 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
      * Returns the offsets of a store at this revision. Every version of a key or document takes a
      * revision, so an offset that suffices for revisions suffices for them.
      */
-    static RecoveryOffsets of(long newest, Succession succession) {
+    static RecoveryOffsets of(long newest, RevisionContinuation succession) {
         long micros = succession.startMicros();
         long offset = newest < micros ? micros - newest : STEP;
         return succession.complete()

@@ -301,7 +301,7 @@ public final class Store implements StateMachine, History {
      * @param ttlNanos of a session: a lock that it held is granted to nobody else for this time, as
      *     its client may not know yet that the session ended
      */
-    public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, Succession succession) {
+    public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, RevisionContinuation succession) {
         locks.sessionsEnded(at, unbind(at, ended), ttlNanos);
         keys.finish();
         if (keys.revision() == 0) {

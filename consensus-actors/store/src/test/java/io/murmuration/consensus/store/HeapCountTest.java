@@ -14,10 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store counts is within a quarter of the heap that it takes, in a JVM of its own. */
+@Tag("slow")
 class HeapCountTest {
 
     private static final int TOTAL_BYTES = 24 << 20;

@@ -165,7 +165,7 @@ class StoreAccountsTest {
     void aRestoredBackupHasTheUsersButNoLogins() {
         enable();
         Caller ann = loggedIn("ann", false);
-        Store other = Stores.following(store, new Succession(Stores.NOON, false));
+        Store other = Stores.following(store, new RevisionContinuation(Stores.NOON, false));
         assertThat(stored(other, RightsKeys.users())).hasSize(2);
         assertThat(other.access().refusalOfRead(ann, TEAM)).isEqualTo(EtcdCallers.INVALID_TOKEN);
         assertThat(other.access().refusalOfRead(EtcdCallers.NOBODY, TEAM)).isEqualTo(EtcdCallers.NO_TOKEN);

@@ -94,7 +94,7 @@ class StoreNumberTest {
         long lost = change(TAKE_IDS, "old", NumberChange.BLOCK, 0).after();
         long lostOfNew = change(TAKE_IDS, "new", NumberChange.BLOCK, 0).after();
 
-        store = Stores.following(backup, new Succession(Stores.NOON, false));
+        store = Stores.following(backup, new RevisionContinuation(Stores.NOON, false));
 
         assertThat(change(TAKE_IDS, "old", 1, 0).after()).isGreaterThan(lost);
         assertThat(change(TAKE_IDS, "new", 1, 0).after()).isGreaterThan(lostOfNew);

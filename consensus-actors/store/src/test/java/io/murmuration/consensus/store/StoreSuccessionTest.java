@@ -27,7 +27,7 @@ class StoreSuccessionTest {
     private static final long STEP = 1L << 40;
 
     private static Store at(long micros, Store former) {
-        return Stores.following(former, new Succession(micros, false));
+        return Stores.following(former, new RevisionContinuation(micros, false));
     }
 
     private static long change(Store store, NumberChange.Operation operation, String name, long operand) {
@@ -155,7 +155,7 @@ class StoreSuccessionTest {
         sequential(former);
         publish(former);
 
-        Store complete = Stores.following(former, new Succession(NOON, true));
+        Store complete = Stores.following(former, new RevisionContinuation(NOON, true));
 
         assertThat(complete.revision()).isEqualTo(NOON);
         assertThat(sequential(complete)).isEqualTo("s/0000000002");
@@ -165,9 +165,9 @@ class StoreSuccessionTest {
 
     @Test
     void aClockOutOfRangeIsRefused() {
-        assertThatIllegalArgumentException().isThrownBy(() -> new Succession(-1, false));
+        assertThatIllegalArgumentException().isThrownBy(() -> new RevisionContinuation(-1, false));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Succession(1_000 * NOON, false))
+                .isThrownBy(() -> new RevisionContinuation(1_000 * NOON, false))
                 .withMessageContaining("set the clock");
     }
 }

@@ -103,7 +103,7 @@ final class Stores {
     }
 
     /** Returns the store that continues from a copy of this one. */
-    static Store following(Store former, Succession succession) {
+    static Store following(Store former, RevisionContinuation succession) {
         Store copy = restored(drain(former.freeze()), Bounds.INITIAL);
         return restored(
                 drain(copy.beginAnew(AT, new long[0], session -> 0, succession).content()), Bounds.INITIAL);

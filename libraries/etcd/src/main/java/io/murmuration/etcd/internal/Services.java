@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.etcd.internal.auth.AuthService;
-import io.murmuration.etcd.internal.auth.Gate;
+import io.murmuration.etcd.internal.auth.CallAuthenticator;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.etcd.internal.cluster.ClientUrl;
@@ -38,7 +38,7 @@ public final class Services {
         headers = new Headers(coordination);
         OwnNode node = new OwnNode(system, headers);
 
-        Gate gatekeeper = new Gate(system);
+        CallAuthenticator gatekeeper = new CallAuthenticator(system);
 
         leader = new LeaderCheck(coordination.kv(), headers);
         coordination.listen(event -> leader.reached(), system.executionContext());

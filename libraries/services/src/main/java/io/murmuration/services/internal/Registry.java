@@ -11,9 +11,9 @@ import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.api.ServiceView;
 import io.murmuration.services.catalog.InstanceCodec;
+import io.murmuration.services.health.DampedInstances;
 import io.murmuration.services.health.Damping;
 import io.murmuration.services.health.HealthTracker;
-import io.murmuration.services.health.HeldBack;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -89,7 +89,7 @@ public final class Registry {
     private final Map<Bytes, OwnInstance> byKey = new LinkedHashMap<>();
     private final PendingWrites writes;
     private final CheckPlan plan;
-    private final HeldBack<OwnInstance> heldBack = new HeldBack<>();
+    private final DampedInstances<OwnInstance> heldBack = new DampedInstances<>();
     private OwnInstance.@Nullable Identity identity;
 
     /** The writes of the transaction that is on its way. */

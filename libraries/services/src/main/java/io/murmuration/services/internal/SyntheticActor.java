@@ -12,8 +12,8 @@ import io.murmuration.services.SyntheticCheck;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.health.DampedInstances;
 import io.murmuration.services.health.HealthTracker;
-import io.murmuration.services.health.HeldBack;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class SyntheticActor extends AbstractBehavior<SyntheticActor.Comman
         for (Outcome outcome : ended.outcomes()) {
             ServiceInstance instance = outcome.instance();
             HealthTracker tracker = Objects.requireNonNull(known.get(instance.id()));
-            if (tracker.isHeldBack() && HeldBack.isNeeded(inRotation, instance.id())) {
+            if (tracker.isHeldBack() && DampedInstances.isNeeded(inRotation, instance.id())) {
                 tracker.release();
             }
             if (tracker.health() != instance.health()) {

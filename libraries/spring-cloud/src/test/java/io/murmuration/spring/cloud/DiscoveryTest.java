@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +94,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void anApplicationIsFoundUnderItsNameUntilItIsOutOfService() {
         try (ConfigurableApplicationContext context = CloudApplications.start(
                 Orders.class,

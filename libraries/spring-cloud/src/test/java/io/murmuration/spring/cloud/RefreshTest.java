@@ -11,6 +11,7 @@ import io.murmuration.spring.MurmurationAutoConfiguration;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
@@ -129,6 +130,7 @@ class RefreshTest {
     }
 
     @Test
+    @Tag("slow")
     void aRefreshKeepsTheValuesAfterTheNodeHasStopped() {
         try (ConfigurableApplicationContext context = CloudApplications.start(Early.class, IMPORT)) {
             eventually(() -> assertThat(context.getBean(Colour.class).get()).isEqualTo("red"));

@@ -16,10 +16,17 @@ public final class ExitCode {
     public static final int UNREACHABLE = 3;
 
     /**
-     * The result is unknown: no majority of the cluster answered in time. A change may have taken
-     * effect.
+     * The cluster did not serve the request, mostly because no majority answered in time. A change
+     * may have taken effect, unless the message says otherwise.
      */
     public static final int UNDETERMINED = 4;
 
     private ExitCode() {}
+
+    /**
+     * Returns the exit code for a response of a node with this HTTP status, which is no success.
+     */
+    static int ofStatus(int status) {
+        return status == 503 || status == 504 ? UNDETERMINED : FAILED;
+    }
 }

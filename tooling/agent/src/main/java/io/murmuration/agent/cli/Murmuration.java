@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "  1  the command failed, or a condition that it checks does not hold",
             "  2  the command line or a setting is invalid",
             "  3  no node was found, or it cannot be reached",
-            "  4  the result is unknown: no majority of the cluster answered in time"
+            "  4  the cluster did not serve the request; the result may be unknown"
         })
 public final class Murmuration implements Runnable {
 

@@ -366,7 +366,7 @@ final class NodeClient {
     /** Returns the store's own error message, or for other errors the response with its URL. */
     private CommandFailure failure(String path, int status, String text, boolean changes) {
         String response = base + path + " answered " + status + ": " + text;
-        int code = status == 503 || status == 504 ? ExitCode.UNDETERMINED : ExitCode.FAILED;
+        int code = ExitCode.ofStatus(status);
         try {
             JsonNode json = JsonTree.read(JsonTree.FACTORY.createParser(text));
             if (json.path("error").isTextual() && json.path("outcome").isTextual()) {

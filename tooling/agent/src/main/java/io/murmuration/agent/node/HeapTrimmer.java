@@ -55,11 +55,11 @@ final class HeapTrimmer {
                 .filter(pool -> pool.getName().equals("G1 Old Gen"))
                 .findFirst()
                 .orElseThrow();
-        OldGrowth growth = new OldGrowth(Runtime.getRuntime().maxMemory() - YOUNG_BYTES, System.nanoTime());
+        MarkingTrigger growth = new MarkingTrigger(Runtime.getRuntime().maxMemory() - YOUNG_BYTES, System.nanoTime());
         thread.scheduleWithFixedDelay(() -> collectIfDue(old, growth), 0, GROWTH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private static void collectIfDue(MemoryPoolMXBean old, OldGrowth growth) {
+    private static void collectIfDue(MemoryPoolMXBean old, MarkingTrigger growth) {
         long began = System.nanoTime();
         if (growth.isDue(old.getUsage().getUsed(), Runtime.getRuntime().totalMemory() - YOUNG_BYTES, began)) {
             System.gc();

@@ -67,7 +67,7 @@ public final class NodeProcess {
         try {
             system = ActorSystem.create(Behaviors.empty(), "murmuration", config);
         } catch (RemoteTransportException e) {
-            throw Unbound.remoting(config, e);
+            throw BindErrors.remoting(config, e);
         }
         try {
             membership = Membership.get(system);
@@ -138,7 +138,7 @@ public final class NodeProcess {
     private static void refuseOpenEndpoint(Http http, NodeOptions options) throws IOException {
         if (!options.insecure()
                 && options.keys() == null
-                && !Unbound.resolve("--http", http.at().host()).isLoopbackAddress()) {
+                && !BindErrors.resolve("--http", http.at().host()).isLoopbackAddress()) {
             throw new IllegalArgumentException("--http " + http.at() + " is reachable from other machines, and any of "
                     + "them could stop this node: add --insecure to allow that");
         }
@@ -162,7 +162,7 @@ public final class NodeProcess {
             hosts.add(options.advertise().host());
         }
         InetSocketAddress bind = new InetSocketAddress(
-                Unbound.resolve("--http", http.at().host()), http.at().port());
+                BindErrors.resolve("--http", http.at().host()), http.at().port());
         return NodeEndpoint.start(
                 system,
                 coordination(),

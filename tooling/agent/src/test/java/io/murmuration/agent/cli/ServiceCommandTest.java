@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -366,6 +367,7 @@ class ServiceCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void aSilentNodeDoesNotCostTheInstanceItsPlace() throws Exception {
         Path end = folder.resolve("end-of-patient");
         String port = freePort();

@@ -6,6 +6,7 @@ import io.murmuration.lab.simulation.SeedPool;
 import io.murmuration.lab.simulation.SeedReport;
 import io.murmuration.lab.simulation.Tally;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ class AlgorithmSeedsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void agreementValidityIntegrityAndTerminationHoldWithTheAllowedFaults(Algorithm algorithm) {
         SeedReport report =
                 new AlgorithmSeeds(List.of(algorithm.title())).run(FIRST, FIRST + SEEDS - 1, SeedPool.Limits.none());

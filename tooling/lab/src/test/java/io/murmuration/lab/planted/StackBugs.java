@@ -26,7 +26,7 @@ final class StackBugs {
                     .foundBy("SESSION_TIME", "LOST_IS_TOLD"),
             Bug.of("sessions", "a client measures its session from the response, not from the request")
                     .at(
-                            "session.SessionClock",
+                            "session.SessionValidity",
                             "if (requestSentNanos - confirmedNanos > 0) { confirmedNanos = requestSentNanos; }",
                             "confirmedNanos = nowNanos;")
                     .foundBy("JOBS", "SESSION_TIME"),

@@ -27,11 +27,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Users, roles and tokens over time: through restarts, elections and many of them. */
 @MurmurationTest(nodes = 3, config = "murmuration.consensus.raft { snapshot-entries = 50, kept-entries = 10 }")
+@Tag("slow")
 class ManagedUsersTest {
 
     private static void setUp(Cluster cluster) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,6 +118,7 @@ class LayersTest {
                 "java.io.InputStream field;",
                 "java.net.InetAddress field;",
             })
+    @Tag("turn-3")
     void pureCodeThatKnowsTheWorldIsFound(String member) {
         caught(LayerRules.pureCodeKnowsOnlyPureCode(), pure(member));
     }
@@ -140,6 +142,7 @@ class LayersTest {
                 "Object f(java.util.List<String> list) { return list.parallelStream(); }",
                 "Object f() { return java.util.stream.Stream.of(1).collect(java.util.stream.Collectors.toSet()); }",
             })
+    @Tag("turn-3")
     void uncertainPureCodeIsFound(String member) {
         caught(LayerRules.pureCodeIsDeterministic(), pure(member));
     }
@@ -156,6 +159,7 @@ class LayersTest {
                 "void f(byte[] b) { System.arraycopy(b, 0, b, 1, 1); }",
                 "Object f() { return \"a\".getBytes(java.nio.charset.StandardCharsets.UTF_8); }",
             })
+    @Tag("turn-3")
     void pureCodeMayDoThis(String member) {
         JavaClasses planted = Planted.compile(folder, pure(member));
 

@@ -37,6 +37,7 @@ class StackSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aGrantThatArrivesAfterAFirewallHasEndedItsSessionIsOnlyAToken() {
         for (long seed : List.of(2_204L, 2_600L, 3_160L, 3_764L, 3_936L)) {
             assertThat(SIMULATOR.run(seed).message()).as("seed %d", seed).isEmpty();

@@ -8,8 +8,8 @@ import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
+import io.murmuration.consensus.store.RevisionContinuation;
 import io.murmuration.consensus.store.Store;
-import io.murmuration.consensus.store.Succession;
 import java.util.List;
 
 /** The store from which a new cluster continues. It is empty until a backup is read. */
@@ -38,12 +38,12 @@ final class FormerStore {
     }
 
     /** Returns the store of a cluster with these voters. Call it once. */
-    Continued continued(List<ReplicaAddress> voters, Succession succession) {
+    Continued continued(List<ReplicaAddress> voters, RevisionContinuation succession) {
         return continued(replay, store, term, voters, succession);
     }
 
     static Continued continued(
-            GroupReplay replay, Store store, long term, List<ReplicaAddress> voters, Succession succession) {
+            GroupReplay replay, Store store, long term, List<ReplicaAddress> voters, RevisionContinuation succession) {
         Store.Anew anew = store.beginAnew(replay.end(), replay.sessions(), replay::ttlNanos, succession);
         long[] ids = voters.stream().mapToLong(ReplicaAddress::replica).toArray();
         SnapshotMeta start = new SnapshotMeta(Math.max(1, replay.end().index()), term, Configuration.of(ids));

@@ -12,8 +12,8 @@ import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.store.RevisionContinuation;
 import io.murmuration.consensus.store.Store;
-import io.murmuration.consensus.store.Succession;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -61,7 +61,7 @@ public final class NewCluster {
      * @return the revision with which it continues
      */
     public long takeStore(GroupReplay replay, Store store, ReplicaAddress self, long term) {
-        Succession now = new Succession(
+        RevisionContinuation now = new RevisionContinuation(
                 ChronoUnit.MICROS.between(Instant.EPOCH, Clock.systemUTC().instant()), false);
         FormerStore.Continued continued =
                 FormerStore.continued(replay, store, term, List.of(self.atLevel(FeatureLevel.NEWEST)), now);

@@ -10,7 +10,7 @@ import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
-import io.murmuration.consensus.store.Succession;
+import io.murmuration.consensus.store.RevisionContinuation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -41,7 +41,7 @@ public record TransientFounding(
     /** @throws IllegalArgumentException if the time is out of range, or a founder is too old */
     public TransientFounding {
         founders = List.copyOf(founders);
-        new Succession(startMicros, isFinal);
+        new RevisionContinuation(startMicros, isFinal);
         if (founders.isEmpty() || founders.stream().anyMatch(each -> each.level() < FeatureLevel.CLOCK_NUMBERS)) {
             throw new IllegalArgumentException("a transient cluster needs founders of feature level "
                     + FeatureLevel.CLOCK_NUMBERS + " or above: " + founders);
@@ -64,7 +64,8 @@ public record TransientFounding(
                 }
             });
         }
-        return former.continued(founders, new Succession(startMicros, isFinal)).snapshot();
+        return former.continued(founders, new RevisionContinuation(startMicros, isFinal))
+                .snapshot();
     }
 
     /**

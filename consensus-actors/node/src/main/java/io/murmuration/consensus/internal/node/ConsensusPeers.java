@@ -5,7 +5,7 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
-import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Member;
@@ -52,7 +52,7 @@ final class ConsensusPeers {
         List<Long> clusters = clusters(live);
         return clusters.size() == 1
                 && clusters.get(0) != clusterId
-                && !Lineage.continues(clusters.get(0), clusterId)
+                && !ClusterIdLineage.continues(clusters.get(0), clusterId)
                 && live.stream().allMatch(each -> each.nodeAdvertisement().isTransient())
                 && Fleet.of(view).instances().stream()
                         .noneMatch(each -> each.advertisement().clusterId() == clusterId

@@ -16,8 +16,8 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.GoneVoters;
-import io.murmuration.consensus.recovery.Lineage;
 import io.murmuration.consensus.recovery.Participation;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consensus.transport.Transport;
@@ -189,8 +189,8 @@ public final class NodeRecovery {
     }
 
     private boolean mayJoin(long other, List<Long> clusters) {
-        return !Lineage.isContinued(other, clusters)
-                && (joinsOnly == 0 || other == joinsOnly || Lineage.continues(other, joinsOnly));
+        return !ClusterIdLineage.isContinued(other, clusters)
+                && (joinsOnly == 0 || other == joinsOnly || ClusterIdLineage.continues(other, joinsOnly));
     }
 
     private Peers peers() {
@@ -210,7 +210,8 @@ public final class NodeRecovery {
         if (own == null || closed) {
             return;
         }
-        long successor = view == null ? Lineage.newestAfter(cluster, own.foreign()) : peers().successorOf(cluster);
+        long successor =
+                view == null ? ClusterIdLineage.newestAfter(cluster, own.foreign()) : peers().successorOf(cluster);
         if (successor == 0) {
             // The voter whose log is being recovered does not answer either.
             tell(
@@ -348,12 +349,12 @@ public final class NodeRecovery {
         if (founding != 0) {
             return underWay(request);
         }
-        if (closed || !Lineage.continues(next, cluster)) {
+        if (closed || !ClusterIdLineage.continues(next, cluster)) {
             return refusal(request, Reason.UNAVAILABLE, name() + " does not belong to the cluster that is recovered");
         }
         return switch (request.step()) {
             case CHOOSE -> {
-                long drawn = Lineage.successorOf(
+                long drawn = ClusterIdLineage.successorOf(
                         cluster, Surroundings.of(system).seeds().getAsLong());
                 long named = participation.choose(drawn, now);
                 notFounded = "";

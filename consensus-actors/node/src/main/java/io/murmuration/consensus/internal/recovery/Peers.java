@@ -2,7 +2,7 @@ package io.murmuration.consensus.internal.recovery;
 
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
-import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ record Peers(String self, long own, List<DiscoveredNode> nodes) {
 
     /** Returns the cluster that continues this one; 0 if there is none, or more than one. */
     long successorOf(long cluster) {
-        return Lineage.newestAfter(cluster, clusters());
+        return ClusterIdLineage.newestAfter(cluster, clusters());
     }
 
     /** Returns whether this node belongs to that cluster. */

@@ -9,7 +9,7 @@ import io.murmuration.consensus.exchange.Request.Recover.Step;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.consensus.internal.recovery.Replicas.Replies;
-import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.Survey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -194,7 +194,7 @@ final class RecoveryRun {
 
     /** Continues with the replies, unless a node has refused. */
     private void send(Set<String> endpoints, Step step, Consumer<Replies> then) {
-        long cluster = step == Step.CHOOSE ? Lineage.successorOf(former, 0) : next;
+        long cluster = step == Step.CHOOSE ? ClusterIdLineage.successorOf(former, 0) : next;
         replicas.ask(endpoints, id -> new Request.Recover(id, step, cluster), ANSWER, replies -> {
             // A node that is in the new cluster already refuses requests about the former one.
             if ((step == Step.FOUND && peers.get().clusters().contains(next)) || !isRefused(replies)) {

@@ -11,7 +11,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.raft.RaftMessage;
-import io.murmuration.consensus.recovery.Lineage;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
@@ -28,7 +28,7 @@ class NodeRecoveryTest {
     private static final long STORE = GroupId.of("store");
     private static final long CLUSTER = 0x1234_5678_9abc_def0L;
     private static final Request HOLD =
-            new Request.Recover(1, Request.Recover.Step.HOLD, Lineage.successorOf(CLUSTER, 5));
+            new Request.Recover(1, Request.Recover.Step.HOLD, ClusterIdLineage.successorOf(CLUSTER, 5));
     private static final List<Packet> OF_A_VOTER =
             List.of(new Packet.ToReplica(STORE, new RaftMessage.TimeoutNow(1, 2, 3)));
 

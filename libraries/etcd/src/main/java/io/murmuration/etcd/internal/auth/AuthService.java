@@ -47,19 +47,22 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** etcd's Auth service. The {@link Gate} has checked who is root; the store has the rules. */
+/**
+ * etcd's Auth service. The {@link CallAuthenticator} has checked who is root; the store has the
+ * rules.
+ */
 public final class AuthService {
 
     static final String NAME = "etcdserverpb.Auth/";
     static final String AUTHENTICATE = NAME + "Authenticate";
 
-    private final Gate gate;
+    private final CallAuthenticator gate;
     private final Headers headers;
     private final UserAdmin ofNode;
     private final PasswordChecks passwords;
     private final Listings listings;
 
-    public AuthService(ActorSystem<?> system, Gate gate, Headers headers) {
+    public AuthService(ActorSystem<?> system, CallAuthenticator gate, Headers headers) {
         this.gate = gate;
         this.headers = headers;
         ofNode = Coordination.get(system).users();

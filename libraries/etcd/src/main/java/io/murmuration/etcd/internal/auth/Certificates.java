@@ -25,7 +25,7 @@ final class Certificates {
             LiveKeys.Version by, long atMillis, @Nullable Subject subject, String refusal) {}
 
     private final LiveKeys keys;
-    private final Map<List<X509Certificate>, Checked> checked = new Latest<>(MOST);
+    private final Map<List<X509Certificate>, Checked> checked = new LruMap<>(MOST);
 
     Certificates(LiveKeys keys) {
         this.keys = keys;

@@ -118,7 +118,7 @@ final class Listings {
 
     private CompletionStage<AuthUserGetResponse> user(EtcdCall call, AuthUserGetRequest request) {
         String name = possible(request.getName());
-        return Gate.require(call.coordination(), name.isEmpty() || !name.equals(senderOf(call)))
+        return CallAuthenticator.require(call.coordination(), name.isEmpty() || !name.equals(senderOf(call)))
                 .thenCompose(allowed -> stored(RightsKeys.user(name))
                         .thenCombine(stored(RightsKeys.password(name)), (user, password) -> {
                             if (user.entries().isEmpty() && password.entries().isEmpty()) {
@@ -134,8 +134,8 @@ final class Listings {
     private CompletionStage<AuthRoleGetResponse> role(EtcdCall call, AuthRoleGetRequest request) {
         String name = possible(request.getRole());
         return stored(RightsKeys.user(senderOf(call)))
-                .thenCompose(sender ->
-                        Gate.require(call.coordination(), !rolesIn(sender).contains(name)))
+                .thenCompose(sender -> CallAuthenticator.require(
+                        call.coordination(), !rolesIn(sender).contains(name)))
                 .thenCompose(allowed -> stored(RightsKeys.role(name)))
                 .thenApply(role -> {
                     if (role.entries().isEmpty()) {

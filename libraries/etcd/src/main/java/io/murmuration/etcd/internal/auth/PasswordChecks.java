@@ -45,8 +45,8 @@ final class PasswordChecks {
     private CompletionStage<?> last = CompletableFuture.completedFuture(null);
 
     // These belong to the work in progress.
-    private final Map<String, String> quickHashes = new Latest<>(MAX_KNOWN);
-    private final Map<String, Failures> failures = new Latest<>(10 * MAX_KNOWN);
+    private final Map<String, String> quickHashes = new LruMap<>(MAX_KNOWN);
+    private final Map<String, Failures> failures = new LruMap<>(10 * MAX_KNOWN);
 
     /** @param hasKeys whether wrong passwords make their user wait, as at the HTTP endpoint */
     PasswordChecks(Executor blocking, LongSupplier clock, boolean hasKeys) {

@@ -37,7 +37,7 @@ final class Tokens {
 
     private final UserAdmin users;
     private final LongSupplier clock;
-    private final Map<String, Known> known = new Latest<>(MOST);
+    private final Map<String, Known> known = new LruMap<>(MOST);
 
     /** @param users with the rights of this node */
     Tokens(UserAdmin users, LongSupplier clock) {

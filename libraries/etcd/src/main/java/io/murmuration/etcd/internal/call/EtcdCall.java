@@ -21,7 +21,7 @@ public final class EtcdCall {
 
     private final Method method;
     private final Link link;
-    private final Gatekeeper gatekeeper;
+    private final Authenticator gatekeeper;
     private final CallCounts counts;
     /** Requests of a stream that came while it was not admitted yet, or did not read. */
     private final ArrayDeque<Message> waiting = new ArrayDeque<>(0);
@@ -35,7 +35,7 @@ public final class EtcdCall {
     private boolean requestsEnded;
     private boolean closed;
 
-    EtcdCall(Method method, Link link, Gatekeeper gatekeeper, CallCounts counts) {
+    EtcdCall(Method method, Link link, Authenticator gatekeeper, CallCounts counts) {
         this.method = method;
         this.link = link;
         this.gatekeeper = gatekeeper;

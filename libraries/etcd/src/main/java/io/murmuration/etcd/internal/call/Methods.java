@@ -28,13 +28,13 @@ public final class Methods {
         }
     }
 
-    private final Gatekeeper gatekeeper;
+    private final Authenticator gatekeeper;
     private final CallCounts counts = new CallCounts();
     private final Map<String, Method> byName = new LinkedHashMap<>();
     private final Map<String, Method> byPath = new HashMap<>();
     private final Map<String, Function<Map<String, String>, CompletionStage<Page>>> pages = new HashMap<>();
 
-    public Methods(Gatekeeper gatekeeper) {
+    public Methods(Authenticator gatekeeper) {
         this.gatekeeper = gatekeeper;
     }
 

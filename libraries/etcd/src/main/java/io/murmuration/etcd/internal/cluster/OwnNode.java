@@ -8,9 +8,9 @@ import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.machine.HeapEstimate;
+import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdException;
-import io.murmuration.etcd.internal.call.Gatekeeper;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.proto.ResponseHeader;
 import io.murmuration.membership.Membership;
@@ -74,7 +74,7 @@ public final class OwnNode {
     }
 
     /** Returns a gatekeeper that lets no call begin before its header can be filled in. */
-    public Gatekeeper before(Gatekeeper next) {
+    public Authenticator before(Authenticator next) {
         return (call, request) -> isKnown
                 ? next.admit(call, request)
                 : view().thenComposeAsync(

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** What gRPC and the gateway have in common: an HTTP exchange, and the memory that it holds. */
-abstract class HttpLink implements Link, Backlog.Holder, Exchange.Handler {
+abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Handler {
 
     /**
      * What all calls of a port share.
@@ -32,7 +32,7 @@ abstract class HttpLink implements Link, Backlog.Holder, Exchange.Handler {
     record Port(
             Methods methods,
             Executor thread,
-            Backlog backlog,
+            ClientMemoryLimit backlog,
             Connections connections,
             Set<EtcdCall> streams,
             int mostStreams) {}

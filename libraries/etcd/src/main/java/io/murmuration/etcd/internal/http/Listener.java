@@ -60,7 +60,7 @@ public final class Listener {
     private Listener(Methods methods, long heapBytes, @Nullable LiveKeys keys, Supplier<CompletionStage<?>> leader) {
         Connections connections = new Connections((int) Math.min(heapBytes >> 15, 65_536));
         port = new HttpLink.Port(
-                methods, new PortThread(loop), new Backlog(heapBytes / 8), connections, new HashSet<>(), (int)
+                methods, new PortThread(loop), new ClientMemoryLimit(heapBytes / 8), connections, new HashSet<>(), (int)
                         Math.min(heapBytes >> 13, 100_000));
         this.leader = leader;
         tls = keys == null ? null : new PortTls(keys);

@@ -5,7 +5,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
-import io.murmuration.etcd.internal.call.Gatekeeper;
+import io.murmuration.etcd.internal.call.Authenticator;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +33,7 @@ public final class FirstRevision {
     }
 
     /** Returns a gatekeeper that waits for the revision, except for calls that ask about nodes. */
-    public Gatekeeper before(Gatekeeper next) {
+    public Authenticator before(Authenticator next) {
         return (call, request) -> {
             if (reached || isAboutNodes(call.method().name())) {
                 return next.admit(call, request);

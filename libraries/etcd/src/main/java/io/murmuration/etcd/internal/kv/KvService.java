@@ -54,23 +54,23 @@ public final class KvService {
     /** For a read that is whole in memory. It is copied three times on its way out. */
     private final long mostBytes;
 
-    private final Turns inPieces;
-    private final Turns inMemory;
+    private final LargeReadQueue inPieces;
+    private final LargeReadQueue inMemory;
 
     /** Apart, since reads that wait for a leader must not hold up those that need none. */
-    private final Turns linearizablePages;
+    private final LargeReadQueue linearizablePages;
 
-    private final Turns serializablePages;
+    private final LargeReadQueue serializablePages;
 
     /** @param own for its timers */
     public KvService(Headers headers, Kv own, long heapBytes) {
         this.headers = headers;
         mostBytes = Math.max(LEAST_BYTES, (heapBytes - SPARED_BYTES) / 8);
-        inPieces = new Turns((int) Math.max(1, Math.min(MOST_IN_PIECES, mostBytes / PIECES_BYTES)), own);
-        inMemory = new Turns(1, own);
+        inPieces = new LargeReadQueue((int) Math.max(1, Math.min(MOST_IN_PIECES, mostBytes / PIECES_BYTES)), own);
+        inMemory = new LargeReadQueue(1, own);
         int pages = (int) Math.max(2, Math.min(MOST_FIRST_PAGES, mostBytes / Limits.ANSWER_BYTES));
-        linearizablePages = new Turns(pages, own);
-        serializablePages = new Turns(pages, own);
+        linearizablePages = new LargeReadQueue(pages, own);
+        serializablePages = new LargeReadQueue(pages, own);
     }
 
     public void addTo(Methods methods) {
@@ -152,7 +152,7 @@ public final class KvService {
     /**
      * @param large goes on with a first page that is too much to send at once, when it has a turn
      */
-    private void read(Read read, Turns turns, Consumer<EtcdStepResult> large) {
+    private void read(Read read, LargeReadQueue turns, Consumer<EtcdStepResult> large) {
         EtcdCall call = read.call();
         readFirstPage(read, first -> {
             Message whole =
@@ -175,7 +175,7 @@ public final class KvService {
             read.begin(next);
             return;
         }
-        Turns pages = read.mode().equals(ReadMode.LINEARIZABLE) ? linearizablePages : serializablePages;
+        LargeReadQueue pages = read.mode().equals(ReadMode.LINEARIZABLE) ? linearizablePages : serializablePages;
         Runnable begin = () -> read.begin(first -> {
             pages.leave(read.call());
             next.accept(first);

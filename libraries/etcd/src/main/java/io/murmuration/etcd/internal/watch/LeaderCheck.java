@@ -7,9 +7,9 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
-import io.murmuration.etcd.internal.call.Gatekeeper;
 import io.murmuration.etcd.internal.call.Headers;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -71,7 +71,7 @@ public final class LeaderCheck {
     }
 
     /** Returns a gatekeeper that looks after the calls whose metadata asks for that. */
-    public Gatekeeper before(Gatekeeper next) {
+    public Authenticator before(Authenticator next) {
         return (call, request) -> {
             if ("true".equals(call.link().metadata("hasleader"))) {
                 guard(call);

@@ -1,7 +1,7 @@
 package io.murmuration.etcd.internal.watch;
 
 import io.murmuration.consensus.Coordination;
-import io.murmuration.etcd.internal.call.Gatekeeper;
+import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.etcd.internal.proto.WatchRequest;
@@ -35,23 +35,24 @@ public final class WatchService {
 
     final Coordination node;
     final Headers headers;
-    final Gatekeeper gatekeeper;
+    final Authenticator gatekeeper;
     final Limits limits;
     final LeaderCheck leader;
     final Feeds feeds;
-    final Pace pace;
+    final StreamThrottle pace;
 
     /** The weights of all watches. */
     int watches;
 
-    public WatchService(Coordination node, Headers headers, Gatekeeper gatekeeper, LeaderCheck leader, Limits limits) {
+    public WatchService(
+            Coordination node, Headers headers, Authenticator gatekeeper, LeaderCheck leader, Limits limits) {
         this.node = node;
         this.headers = headers;
         this.gatekeeper = gatekeeper;
         this.leader = leader;
         this.limits = limits;
         feeds = new Feeds(limits.eventBytes());
-        pace = new Pace(node.kv());
+        pace = new StreamThrottle(node.kv());
     }
 
     public void addTo(Methods methods) {

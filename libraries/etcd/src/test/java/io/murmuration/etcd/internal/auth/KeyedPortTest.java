@@ -28,6 +28,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -174,6 +175,7 @@ class KeyedPortTest {
     }
 
     @Test
+    @Tag("slow")
     void aNewConnectionGetsARotatedCertificateAndAnOpenOneGoesOn() throws Exception {
         Certificate before = shownCertificate();
 

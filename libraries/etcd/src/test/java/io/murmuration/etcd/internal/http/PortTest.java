@@ -439,7 +439,7 @@ class PortTest {
 
     @Test
     void largeHoldersAreDroppedBeforeOlderSmallOnes() {
-        Backlog backlog = new Backlog(300_000);
+        ClientMemoryLimit backlog = new ClientMemoryLimit(300_000);
         List<String> dropped = new ArrayList<>();
 
         backlog.holds(() -> dropped.add("small"), 2_000);

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.etcd.internal.MemoryPort;
-import io.murmuration.etcd.internal.call.Gatekeeper;
+import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.proto.Event;
 import io.murmuration.etcd.internal.proto.WatchCancelRequest;
@@ -33,7 +33,7 @@ final class WatchRig {
     private final MemoryPort port;
 
     /** Admits the sender of each request for a watch. */
-    Gatekeeper gatekeeper;
+    Authenticator gatekeeper;
 
     WatchRig(Cluster cluster, Node node, int watches, long eventBytes) {
         this.cluster = cluster;

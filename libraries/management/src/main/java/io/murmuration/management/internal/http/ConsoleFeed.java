@@ -26,8 +26,8 @@ final class ConsoleFeed {
     private final RaftRoutes raft;
     private final CopyOnWriteArrayList<EventStream> streams = new CopyOnWriteArrayList<>();
     private final MemberHistory history = new MemberHistory(System::currentTimeMillis);
-    private final Stalls stalls = new Stalls();
-    private final Troubles troubles = new Troubles(stalls);
+    private final StuckSubscribers stalls = new StuckSubscribers();
+    private final StuckWork troubles = new StuckWork(stalls);
     private final boolean writes;
     private @Nullable Timer looking;
     private @Nullable ObjectNode headline;
@@ -43,7 +43,7 @@ final class ConsoleFeed {
         node.listen(history);
     }
 
-    Stalls stalls() {
+    StuckSubscribers stalls() {
         return stalls;
     }
 

@@ -18,9 +18,9 @@ final class DurableTopicRoutes {
 
     private static final int PAGE = 200;
 
-    private final Stalls stalls;
+    private final StuckSubscribers stalls;
 
-    DurableTopicRoutes(Stalls stalls) {
+    DurableTopicRoutes(StuckSubscribers stalls) {
         this.stalls = stalls;
     }
 

@@ -84,12 +84,12 @@ record Headline(String state, String text, List<String> advice) {
     }
 
     /** Returns this headline for a cluster in which this work does not get done. */
-    Headline with(List<Troubles.Trouble> troubles) {
+    Headline with(List<StuckWork.Trouble> troubles) {
         if (troubles.isEmpty()) {
             return this;
         }
         List<String> all = new ArrayList<>(advice);
-        troubles.stream().limit(MOST_TROUBLES).map(Troubles.Trouble::advice).forEach(all::add);
+        troubles.stream().limit(MOST_TROUBLES).map(StuckWork.Trouble::advice).forEach(all::add);
         String first = troubles.get(0).text()
                 + (troubles.size() == 1
                         ? ""

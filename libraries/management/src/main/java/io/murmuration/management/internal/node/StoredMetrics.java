@@ -12,7 +12,7 @@ import io.murmuration.consensus.command.NamedKeys;
 import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.number.NumberCommand;
 import io.murmuration.management.internal.http.Metric;
-import io.murmuration.management.internal.http.Stalls;
+import io.murmuration.management.internal.http.StuckSubscribers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class StoredMetrics {
         }
     }
 
-    private final Stalls stalls = new Stalls();
+    private final StuckSubscribers stalls = new StuckSubscribers();
 
     CompletionStage<List<Metric>> read(Kv kv, ReadMode mode) {
         Op.Range counters = new Op.Range(all(NamedKeys.COUNTER), 0, WorkMetrics.MOST, false, false, false);

@@ -42,6 +42,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.logging.LogType;
 
 /** The web console of a node with a store. */
+@Tag("slow")
 class ConsoleTest extends InBrowser {
 
     private static final String HOSTILE = "<img src=x onerror=\"document.title='run'\">";

@@ -23,6 +23,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 
 /** The web console follows nodes that join, fail and do not answer. */
+@Tag("slow")
 class LiveConsoleTest extends InBrowser {
 
     @Test

@@ -61,9 +61,9 @@ class TopicRoutesTest {
 
     @Test
     void aPositionThatStaysWhileMessagesWaitIsStuck() {
-        Stalls stalls = new Stalls();
+        StuckSubscribers stalls = new StuckSubscribers();
         DurableTopic.Report topic = new DurableTopic.Report("t", 1, 9, 9, List.of());
-        long limit = Stalls.STUCK.toNanos();
+        long limit = StuckSubscribers.STUCK.toNanos();
 
         assertThat(stalls.why(topic, new DurableTopic.SubscriberReport("s", 1, 8, 0, ""), 0))
                 .isEmpty();
@@ -75,7 +75,7 @@ class TopicRoutesTest {
 
     @Test
     void aLookOfLongAgoDoesNotShowThatASubscriberWorks() {
-        Stalls stalls = new Stalls();
+        StuckSubscribers stalls = new StuckSubscribers();
         DurableTopic.Report topic = new DurableTopic.Report("t", 1, 9, 9, List.of());
         DurableTopic.SubscriberReport lags = new DurableTopic.SubscriberReport("s", 8, 1, 0, "");
 

@@ -15,6 +15,7 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReachabilityTest {
@@ -99,6 +100,7 @@ class ReachabilityTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatAcceptsNoConnectionInTimeIsBlamedAtTheFifthCheck() throws IOException {
         List<Socket> waiting = new ArrayList<>();
         try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -4,25 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class OldGrowthTest {
+class MarkingTriggerTest {
 
     private static final long MIB = 1 << 20;
     private static final long SECOND = 1_000_000_000;
 
     /** Its last cycle took from second 0 to second 1, and left so much. */
-    private static OldGrowth after(long oldMib, long mostMib) {
-        OldGrowth growth = new OldGrowth(mostMib * MIB, 0);
+    private static MarkingTrigger after(long oldMib, long mostMib) {
+        MarkingTrigger growth = new MarkingTrigger(mostMib * MIB, 0);
         growth.cycled(oldMib * MIB, oldMib * MIB, 0, SECOND);
         return growth;
     }
 
-    private static boolean isDue(OldGrowth growth, long oldMib, long roomMib, long second) {
+    private static boolean isDue(MarkingTrigger growth, long oldMib, long roomMib, long second) {
         return growth.isDue(oldMib * MIB, roomMib * MIB, second * SECOND);
     }
 
     @Test
     void aSmallStoreKeepsLittleGarbageInALargeHeap() {
-        OldGrowth growth = after(40, 6_000);
+        MarkingTrigger growth = after(40, 6_000);
 
         assertThat(isDue(growth, 55, 55, 10)).isFalse();
         assertThat(isDue(growth, 57, 57, 10)).isTrue();
@@ -30,7 +30,7 @@ class OldGrowthTest {
 
     @Test
     void aStoreThatIsLoadedIsMarkedSeldom() {
-        OldGrowth growth = after(600, 6_000);
+        MarkingTrigger growth = after(600, 6_000);
 
         assertThat(isDue(growth, 900, 900, 2)).isFalse();
         assertThat(isDue(growth, 1_000, 1_000, 2)).isTrue();
@@ -44,7 +44,7 @@ class OldGrowthTest {
 
     @Test
     void freedRoomIsGivenBackWhenTheCollectionsHaveEndedAndOnlyOnceIfTheHeapKeepsIt() {
-        OldGrowth growth = after(1_000, 6_000);
+        MarkingTrigger growth = after(1_000, 6_000);
 
         assertThat(isDue(growth, 500, 1_000, 10)).isFalse();
         assertThat(isDue(growth, 500, 1_000, 11)).isTrue();

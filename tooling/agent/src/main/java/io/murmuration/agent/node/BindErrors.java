@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Returns errors for addresses that cannot be bound, with their setting and the cause. */
-final class Unbound {
+final class BindErrors {
 
     private static final String COMMON_HOST = "murmuration.host";
     private static final String HOST = "murmuration.membership.bind.host";
     private static final String ARTERY = "akka.remote.artery.";
 
-    private Unbound() {}
+    private BindErrors() {}
 
     /** Returns the address of {@code host}, the value of {@code option}. */
     static InetAddress resolve(String option, String host) throws IOException {

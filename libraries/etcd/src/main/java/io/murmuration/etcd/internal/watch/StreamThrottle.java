@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * stop altogether, as what crowds the port may never be read. Streams take turns, and what a
  * client has read does not count.
  */
-final class Pace {
+final class StreamThrottle {
 
     private static final Duration STEP = Duration.ofMillis(10);
     private static final long STEP_BYTES = 200_000;
@@ -27,7 +27,7 @@ final class Pace {
     private long spent;
     private boolean timed;
 
-    Pace(Kv own) {
+    StreamThrottle(Kv own) {
         this.own = own;
     }
 

@@ -9,11 +9,11 @@ package io.murmuration.consensus.store;
  * @param complete whether the state has every write that was ever acknowledged. Then sequential
  *     keys and versions of documents go on without a gap
  */
-public record Succession(long startMicros, boolean complete) {
+public record RevisionContinuation(long startMicros, boolean complete) {
 
     private static final long MAX_MICROS = 1L << 53;
 
-    public Succession {
+    public RevisionContinuation {
         if (startMicros < 0 || startMicros > MAX_MICROS) {
             throw new IllegalArgumentException("the wall clock shows " + startMicros
                     + " microseconds since 1970, which is not between 1970 and 2255: set the clock");

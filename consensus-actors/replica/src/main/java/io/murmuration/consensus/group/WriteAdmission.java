@@ -27,7 +27,7 @@ import java.util.TreeMap;
  * releases report nothing and set no limit. No limit is raised until every voter has replied to
  * this leader.
  */
-final class HeapQuota {
+final class WriteAdmission {
 
     /** The request does not fit. */
     static final long NONE = -1;
@@ -74,7 +74,7 @@ final class HeapQuota {
     /** Whether a request of the batch that is being proposed was admitted to a reserve. */
     private boolean usesReserve;
 
-    HeapQuota(ReplicaContext context) {
+    WriteAdmission(ReplicaContext context) {
         this.context = context;
         disks = new DiskQuota(context);
     }

@@ -9,7 +9,7 @@ package io.murmuration.membership.transport;
  * clocks drift, and because a sender's clock stops while its machine is suspended. A window ends
  * only when a packet arrives, so the value survives a silence of any length.
  */
-final class Freshness {
+final class DelayedPackets {
 
     /** Packets that took so much longer than the fastest one are dropped. */
     static final long LIMIT_NANOS = 2_000_000_000L;
@@ -21,7 +21,7 @@ final class Freshness {
     private long leastNanos;
 
     /** Creates the state with the first packet of a sender. That packet counts as fresh. */
-    Freshness(long sentNanos, long nowNanos) {
+    DelayedPackets(long sentNanos, long nowNanos) {
         windowStartNanos = nowNanos;
         leastNanos = nowNanos - sentNanos;
         formerLeastNanos = leastNanos;

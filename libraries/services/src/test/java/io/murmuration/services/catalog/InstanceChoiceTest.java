@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class ChoiceTest {
+class InstanceChoiceTest {
 
     private static ServiceInstance instance(int number, String zone) {
         return new ServiceInstance(
@@ -38,8 +38,8 @@ class ChoiceTest {
     }
 
     private static ServiceInstance ofKey(List<ServiceInstance> instances, int key) {
-        return Choice.ofKey(
-                instances, instances.stream().mapToLong(Choice::hash).toArray(), "user-" + key);
+        return InstanceChoice.ofKey(
+                instances, instances.stream().mapToLong(InstanceChoice::hash).toArray(), "user-" + key);
     }
 
     @Test
@@ -68,11 +68,11 @@ class ChoiceTest {
 
     @Test
     void instancesOfTheSameZoneComeFirstIfThereAreAny() {
-        assertThat(Choice.near(instances(4), "odd"))
+        assertThat(InstanceChoice.near(instances(4), "odd"))
                 .extracting(ServiceInstance::uid)
                 .containsExactly(1L, 3L);
-        assertThat(Choice.near(instances(4), "other")).hasSize(4);
-        assertThat(Choice.near(instances(4), "")).hasSize(4);
+        assertThat(InstanceChoice.near(instances(4), "other")).hasSize(4);
+        assertThat(InstanceChoice.near(instances(4), "")).hasSize(4);
     }
 
     @Test

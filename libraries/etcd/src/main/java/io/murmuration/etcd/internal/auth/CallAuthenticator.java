@@ -9,10 +9,10 @@ import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.rights.EtcdCallers;
 import io.murmuration.consensus.rights.Login;
 import io.murmuration.consensus.rights.RightsKeys;
+import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
-import io.murmuration.etcd.internal.call.Gatekeeper;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.proto.AlarmRequest;
 import io.murmuration.membership.SecuritySettings;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * whether authentication is enabled: each request goes to the store with its sender, see {@link
  * EtcdCallers}. For the port's thread.
  */
-public final class Gate implements Gatekeeper {
+public final class CallAuthenticator implements Authenticator {
 
     /** Who may call a method. */
     private enum Need {
@@ -60,7 +60,7 @@ public final class Gate implements Gatekeeper {
     private final Senders senders;
     private @Nullable CompletableFuture<Void> level;
 
-    public Gate(ActorSystem<?> system) {
+    public CallAuthenticator(ActorSystem<?> system) {
         this.system = system;
         node = Coordination.get(system);
         ofNode = CompletableFuture.completedFuture(node);

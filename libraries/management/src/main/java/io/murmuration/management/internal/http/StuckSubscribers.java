@@ -11,7 +11,7 @@ import java.util.Map;
  * that hangs or does not run shows only in a position that stays while messages wait, from when
  * this node first saw that. Thread-safe.
  */
-public final class Stalls {
+public final class StuckSubscribers {
 
     static final Duration STUCK = Duration.ofSeconds(30);
     private static final int MOST = 100_000;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Finds the work that does not get done: jobs that fail, subscribers that are stuck, and services
  * without an instance. It reads the store on a thread of its own, and only when it is asked.
  */
-final class Troubles {
+final class StuckWork {
 
     /** One sentence, and what to do. */
     record Trouble(String text, String advice) {}
@@ -49,7 +49,7 @@ final class Troubles {
 
     private static final int MOST_SERVICES = 10_000;
 
-    private final Stalls stalls;
+    private final StuckSubscribers stalls;
 
     /** When each service was last in the catalogue. Only the look in progress uses it. */
     private final Map<String, Long> services = new TreeMap<>();
@@ -59,7 +59,7 @@ final class Troubles {
     private volatile long nextNanos = System.nanoTime();
     private CompletableFuture<?> look = CompletableFuture.completedFuture(null);
 
-    Troubles(Stalls stalls) {
+    StuckWork(StuckSubscribers stalls) {
         this.stalls = stalls;
     }
 
@@ -150,7 +150,7 @@ final class Troubles {
     /** Returns names as arguments of a command in a shell. */
     private static String words(String... names) {
         return (Stream.of(names).anyMatch(name -> name.startsWith("-")) ? "-- " : "")
-                + String.join(" ", Stream.of(names).map(Troubles::word).toList());
+                + String.join(" ", Stream.of(names).map(StuckWork::word).toList());
     }
 
     private static String word(String name) {

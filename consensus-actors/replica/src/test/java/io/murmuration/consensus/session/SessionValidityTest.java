@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SessionClockTest {
+class SessionValidityTest {
 
     private static final long MILLI = 1_000_000;
     /** Time overflows 1.5 s after the start of each test. */
     private static final long START = Long.MAX_VALUE - 1_500 * MILLI;
 
-    private final SessionClock clock = new SessionClock(1_000, 0.05, 0.5, START);
+    private final SessionValidity clock = new SessionValidity(1_000, 0.05, 0.5, START);
 
     @Test
     void aSessionIsSureForOneTtlLessTheDriftSinceTheRequestWasSent() {
@@ -111,7 +111,7 @@ class SessionClockTest {
         SessionExpiry keeper = new SessionExpiry(10_000 * MILLI);
         keeper.becameLeader(table, at(0));
         keeper.opened(1, 1_000, at(0));
-        SessionClock clock = new SessionClock(1_000, 0.05, 0.5, at(0));
+        SessionValidity clock = new SessionValidity(1_000, 0.05, 0.5, at(0));
         List<long[]> underWay = new ArrayList<>();
         long paused = 0;
         for (long milli = 1; milli < 20_000; milli++) {
@@ -145,9 +145,9 @@ class SessionClockTest {
 
     @Test
     void senselessRatiosAreRefused() {
-        assertThatThrownBy(() -> new SessionClock(0, 0.05, 0.5, START)).hasMessageContaining("TTL 0");
-        assertThatThrownBy(() -> new SessionClock(1, 1.0, 0.5, START)).hasMessageContaining("drift ratio 1.0");
-        assertThatThrownBy(() -> new SessionClock(1, 0.1, Double.NaN, START)).hasMessageContaining("suspect ratio");
+        assertThatThrownBy(() -> new SessionValidity(0, 0.05, 0.5, START)).hasMessageContaining("TTL 0");
+        assertThatThrownBy(() -> new SessionValidity(1, 1.0, 0.5, START)).hasMessageContaining("drift ratio 1.0");
+        assertThatThrownBy(() -> new SessionValidity(1, 0.1, Double.NaN, START)).hasMessageContaining("suspect ratio");
     }
 
     private static long at(long millis) {

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Decides who sends a call, and whether its method is open to that sender. */
 @FunctionalInterface
-public interface Gatekeeper {
+public interface Authenticator {
 
     /**
      * Returns the node with the rights of the sender, or fails with the refusal. Must not block.

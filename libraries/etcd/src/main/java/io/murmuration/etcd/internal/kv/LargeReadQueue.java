@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
  * Lets a few large reads run at a time, which bounds their memory. The others wait in the order of
  * their arrival, until their calls end. For the port's thread.
  */
-final class Turns {
+final class LargeReadQueue {
 
     static final int MOST_WAITING = 10_000;
 
@@ -31,7 +31,7 @@ final class Turns {
     private final Map<EtcdCall, Runnable> waiting = new LinkedHashMap<>();
     private boolean looks;
 
-    Turns(int most, Kv own) {
+    LargeReadQueue(int most, Kv own) {
         this.most = most;
         this.own = own;
     }

@@ -6,9 +6,9 @@ import io.murmuration.services.api.ServiceInstance;
 import java.util.List;
 
 /** Which of several instances a client uses next. The lists are not empty. */
-public final class Choice {
+public final class InstanceChoice {
 
-    private Choice() {}
+    private InstanceChoice() {}
 
     /** Returns the instance whose turn it is. */
     public static ServiceInstance ofTurn(List<ServiceInstance> instances, int turn) {

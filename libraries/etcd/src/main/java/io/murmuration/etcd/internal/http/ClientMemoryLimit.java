@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * longest time are dropped. No timer is needed, and a slow client loses nothing while there is
  * room. For the port's thread.
  */
-final class Backlog {
+final class ClientMemoryLimit {
 
     /** A call that holds memory. */
     interface Holder {
@@ -23,7 +23,7 @@ final class Backlog {
         void drop();
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClientMemoryLimit.class);
 
     /** A call that holds more is dropped first, while such calls hold most of the memory. */
     private static final long SMALL_BYTES = 16 << 10;
@@ -39,7 +39,7 @@ final class Backlog {
     private long largeBytes;
     private long dropped;
 
-    Backlog(long mostBytes) {
+    ClientMemoryLimit(long mostBytes) {
         this.mostBytes = mostBytes;
     }
 

@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param <T> an instance
  */
-public final class HeldBack<T> {
+public final class DampedInstances<T> {
 
     private static final class Row<T> {
         final Set<T> held = new LinkedHashSet<>();

@@ -1,9 +1,9 @@
 package io.murmuration.failuredetector;
 
 /** Checks arguments. The message is built only if a check fails. */
-final class Bounds {
+final class Checks {
 
-    private Bounds() {}
+    private Checks() {}
 
     /** Throws an exception with {@code demand} and the value unless {@code condition} holds. */
     static void check(boolean condition, String demand, Object value) {

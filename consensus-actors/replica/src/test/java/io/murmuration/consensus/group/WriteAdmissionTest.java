@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The size of the state is limited to the smallest heap among the voters. */
-class HeapQuotaTest {
+class WriteAdmissionTest {
 
     private static final long SESSION = 0xabc;
 

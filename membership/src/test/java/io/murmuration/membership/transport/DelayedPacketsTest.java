@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class FreshnessTest {
+class DelayedPacketsTest {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long START = Long.MAX_VALUE - 5 * SECOND; // the readings overflow on the way
     private static final long OTHER_CLOCK = -1_234 * SECOND;
 
-    private final Freshness freshness = new Freshness(START + OTHER_CLOCK, START);
+    private final DelayedPackets freshness = new DelayedPackets(START + OTHER_CLOCK, START);
 
     @Test
     void aPacketIsFreshUpToTwoSecondsBeyondTheFastest() {
@@ -50,8 +50,9 @@ class FreshnessTest {
     void aSenderThatWasSuspendedIsFreshAgainAfterTwoWindows() {
         long suspended = 600 * SECOND;
         assertThat(took(SECOND, suspended)).isFalse();
-        assertThat(took(Freshness.WINDOW_NANOS + SECOND, suspended)).isFalse();
-        assertThat(took(2 * Freshness.WINDOW_NANOS + 2 * SECOND, suspended)).isTrue();
+        assertThat(took(DelayedPackets.WINDOW_NANOS + SECOND, suspended)).isFalse();
+        assertThat(took(2 * DelayedPackets.WINDOW_NANOS + 2 * SECOND, suspended))
+                .isTrue();
     }
 
     private boolean took(long nowNanos, long tookNanos) {

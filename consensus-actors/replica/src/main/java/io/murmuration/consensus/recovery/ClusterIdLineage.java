@@ -7,12 +7,12 @@ import java.util.Collection;
  * high 32 bits stay, the next 8 count the recoveries, and the low 24 are random. So everyone who
  * sees both ids knows which cluster continues the other, and nothing else is stored or published.
  */
-public final class Lineage {
+public final class ClusterIdLineage {
 
     private static final int RANDOM_BITS = 24;
     private static final long RANDOM_MASK = (1L << RANDOM_BITS) - 1;
 
-    private Lineage() {}
+    private ClusterIdLineage() {}
 
     /** Returns an id for the cluster that continues {@code former}. */
     public static long successorOf(long former, long random) {

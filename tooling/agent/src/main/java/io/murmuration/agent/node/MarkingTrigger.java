@@ -5,7 +5,7 @@ package io.murmuration.agent.node;
  * the heap. G1 itself goes by a share of the heap's present size: it lets the garbage of a small
  * store grow to many times the store, and marks without pause while a large one is loaded.
  */
-final class OldGrowth {
+final class MarkingTrigger {
 
     private static final long LEAST_BYTES = 16L << 20;
 
@@ -24,7 +24,7 @@ final class OldGrowth {
     private long cycleNanos;
 
     /** @param mostBytes the size that the old generation can grow to */
-    OldGrowth(long mostBytes, long nowNanos) {
+    MarkingTrigger(long mostBytes, long nowNanos) {
         this.mostBytes = mostBytes;
         cycleEndNanos = nowNanos;
     }

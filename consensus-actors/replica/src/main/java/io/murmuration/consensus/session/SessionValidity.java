@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Pure and single-threaded; times are monotonic nanoseconds that may overflow.
  */
-public final class SessionClock {
+public final class SessionValidity {
 
     /** Keep-alives per TTL. Retries of an unanswered keep-alive are more frequent. */
     private static final int KEEP_ALIVES = 3;
@@ -38,7 +38,7 @@ public final class SessionClock {
      *     SUSPECT, above 0
      * @param sentNanos when the request that opened the session was first sent
      */
-    public SessionClock(long ttlMillis, double driftRatio, double suspectRatio, long sentNanos) {
+    public SessionValidity(long ttlMillis, double driftRatio, double suspectRatio, long sentNanos) {
         if (ttlMillis < 1 || !(driftRatio >= 0 && driftRatio < 1) || !(suspectRatio > 0)) {
             throw new IllegalArgumentException("invalid session: TTL " + ttlMillis + " ms, drift ratio " + driftRatio
                     + ", suspect ratio " + suspectRatio);
