@@ -161,7 +161,9 @@ final class GroupsActor extends AbstractBehavior<GroupsActor.Command> {
         Rumour.GroupEntry entry = changed.entry();
         Group group = groups.computeIfAbsent(entry.key(), id -> new Group());
         Place place = new Place(entry.owner(), entry.number());
-        ActorRef<Object> ref = resolver.resolveActorRef(entry.ref());
+        // An entry goes with the reference that it came with, also if its actor has stopped.
+        ActorRef<Object> listed = changed.present() ? null : group.entries.get(place);
+        ActorRef<Object> ref = listed == null ? resolver.resolveActorRef(entry.ref()) : listed;
         boolean isNew = changed.present() ? group.entries.put(place, ref) == null : group.entries.remove(place) != null;
         if (isNew) {
             group.version++;
