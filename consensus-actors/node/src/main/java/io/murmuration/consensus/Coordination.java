@@ -4,6 +4,7 @@ import akka.Done;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -11,6 +12,7 @@ import akka.actor.typed.ExtensionSetup;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.api.Caller;
@@ -810,6 +812,32 @@ public final class Coordination implements Extension {
      */
     public <M> Shards<M> sharded(ShardedWorker<M> worker) {
         return workers.sharded(worker);
+    }
+
+    /**
+     * Runs an actor for each id that gets a message, on one node at a time, and returns the way to
+     * them. Call this on every node that may run them or that sends them messages. Every call
+     * returns the same object.
+     *
+     * @throws IllegalArgumentException if this node has described a worker of this name differently
+     */
+    public <M> Entities<M> entities(EntityType<M> type) {
+        return workers.entities(type);
+    }
+
+    /** Returns the figures of each type of entities that this node has described. */
+    public List<EntityStats> entityStats() {
+        return workers.entityStats();
+    }
+
+    /**
+     * Returns a behavior for a child of a worker or of an entity, at any depth. The child then
+     * handles no message after the session of that worker may have expired; such messages are
+     * dropped. Any other actor fails at its start.
+     */
+    public static <T> Behavior<T> guardChild(Behavior<T> behavior) {
+        return Behaviors.setup(context ->
+                get(context.getSystem()).workers.guard(context.getSelf().path(), behavior));
     }
 
     /**

@@ -53,14 +53,19 @@ public final class ShardedWorker<M> {
      *
      * @param name the same on all nodes, 1 to 200 bytes
      * @param type of its messages, the same on all nodes
-     * @param slots 1 to 4,096; the same on all nodes, and never changed
+     * @param slots 1 to 4,096; the same on all nodes
      * @param slot creates the behavior of each slot
      */
     public static <M> ShardedWorker<M> of(String name, Class<M> type, int slots, Slot<M> slot) {
+        checkSlots(slots);
+        return new ShardedWorker<>(WorkerNames.check(name), type, slots, slot, WorkerSettings.usual(type.getName()));
+    }
+
+    static int checkSlots(int slots) {
         if (slots < 1 || slots > SlotPlan.MAX_SLOTS) {
             throw new IllegalArgumentException("a worker may have 1 to " + SlotPlan.MAX_SLOTS + " slots, not " + slots);
         }
-        return new ShardedWorker<>(WorkerNames.check(name), type, slots, slot, WorkerSettings.usual(type.getName()));
+        return slots;
     }
 
     private ShardedWorker<M> with(WorkerSettings<M> changed) {

@@ -23,7 +23,12 @@ public final class Shards<M> {
 
     /** Returns the slot of a key. It is the same on every node. */
     public int slotOf(String key) {
-        return (int) Math.floorMod(Bytes.of(key).fingerprint(), (long) slots);
+        return slotOf(Bytes.of(key), slots);
+    }
+
+    @InternalApi
+    public static int slotOf(Bytes key, int slots) {
+        return (int) Math.floorMod(key.fingerprint(), (long) slots);
     }
 
     /** Returns the proxy of a key's slot. */

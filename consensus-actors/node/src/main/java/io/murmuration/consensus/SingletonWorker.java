@@ -85,7 +85,8 @@ public final class SingletonWorker<M> {
 
     /**
      * Sets the name of the message type, which must be the same on all nodes. The default is the
-     * name of the class.
+     * name of the class. Give it a name if the class may be renamed: old and new nodes then run the
+     * worker together.
      */
     public SingletonWorker<M> withType(String typeName) {
         return with(settings.withType(typeName));

@@ -1,28 +1,32 @@
 package io.murmuration.consensus.worker;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Plans which member owns which slot, on the one node that coordinates a sharded worker. Slots of
  * members that are gone are reassigned at once, since no work runs on them. Slots of live members
- * move one at a time: the next one moves when the previous one has arrived, or has timed out.
+ * move a few at a time: the next one moves when an earlier one has arrived, or has timed out.
  *
  * <p>Pure and single-threaded; times are monotonic nanoseconds that may overflow.
  */
 public final class SlotPlanner {
 
-    private static final int NONE = -1;
-
     private final long patienceNanos;
     private long[] plan;
-    private int moving = NONE;
-    private long movingSinceNanos;
+    private final int atOnce;
+
+    /** The slots that move, and since when. */
+    private final Map<Integer, Long> moving = new TreeMap<>();
 
     /**
      * @param holders initial owner of each slot, {@link ShardAllocation#NOBODY} for free ones
      * @param patienceNanos time that a slot has to arrive, positive
+     * @param atOnce how many slots may move at the same time
      */
-    public SlotPlanner(long[] holders, long patienceNanos) {
+    public SlotPlanner(long[] holders, long patienceNanos, int atOnce) {
+        this.atOnce = atOnce;
         plan = holders.clone();
         this.patienceNanos = patienceNanos;
     }
@@ -47,24 +51,22 @@ public final class SlotPlanner {
                 next[slot] = target[slot];
             }
         }
-        if (moving != NONE && isOver(next, holders, nowNanos)) {
-            moving = NONE;
-        }
-        for (int slot = 0; slot < next.length && moving == NONE; slot++) {
+        moving.entrySet()
+                .removeIf(move -> isOver(move.getKey(), next, holders) || nowNanos - move.getValue() >= patienceNanos);
+        for (int slot = 0; slot < next.length && moving.size() < atOnce; slot++) {
             if (next[slot] != target[slot]) {
                 next[slot] = target[slot];
-                moving = slot;
-                movingSinceNanos = nowNanos;
+                moving.put(slot, nowNanos);
             }
         }
         plan = next;
         return !Arrays.equals(before, next);
     }
 
-    private boolean isOver(long[] next, long[] holders, long nowNanos) {
-        boolean arrived = holders[moving] == next[moving];
-        boolean planned = plan[moving] == next[moving];
-        return arrived || !planned || nowNanos - movingSinceNanos >= patienceNanos;
+    private boolean isOver(int slot, long[] next, long[] holders) {
+        boolean arrived = holders[slot] == next[slot];
+        boolean planned = plan[slot] == next[slot];
+        return arrived || !planned;
     }
 
     private static boolean isMember(long[] members, long owner) {

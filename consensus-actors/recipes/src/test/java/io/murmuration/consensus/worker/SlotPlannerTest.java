@@ -24,7 +24,7 @@ class SlotPlannerTest {
 
     @Test
     void freeSlotsAreAssignedAtOnce() {
-        SlotPlanner planner = new SlotPlanner(new long[6], PATIENCE);
+        SlotPlanner planner = new SlotPlanner(new long[6], PATIENCE, 1);
 
         assertThat(planner.look(new long[] {1, 2}, new long[6], 0)).isTrue();
 
@@ -35,7 +35,7 @@ class SlotPlannerTest {
     @Test
     void slotsOfLiveMembersMoveOneAtATime() {
         long[] holders = {1, 1, 1, 1};
-        SlotPlanner planner = new SlotPlanner(holders, PATIENCE);
+        SlotPlanner planner = new SlotPlanner(holders, PATIENCE, 1);
 
         assertThat(planner.look(new long[] {1, 2}, holders, 0)).isTrue();
         long[] first = planner.plan();
@@ -50,7 +50,7 @@ class SlotPlannerTest {
     @Test
     void aSlotThatDoesNotArriveDelaysOthersOnlyUntilItsTimeout() {
         long[] holders = {1, 1, 1, 1};
-        SlotPlanner planner = new SlotPlanner(holders, PATIENCE);
+        SlotPlanner planner = new SlotPlanner(holders, PATIENCE, 1);
         planner.look(new long[] {1, 2}, holders, 0);
 
         assertThat(planner.look(new long[] {1, 2}, holders, PATIENCE)).isTrue();
@@ -61,7 +61,7 @@ class SlotPlannerTest {
     @Test
     void slotsOfADeadMemberMoveAtOnceEvenIfAnotherIsMoving() {
         long[] holders = {1, 1, 1, 1, 3, 3};
-        SlotPlanner planner = new SlotPlanner(holders, PATIENCE);
+        SlotPlanner planner = new SlotPlanner(holders, PATIENCE, 1);
         planner.look(new long[] {1, 2, 3}, holders, 0);
 
         assertThat(planner.look(new long[] {1, 2}, holders, 1)).isTrue();
@@ -75,7 +75,7 @@ class SlotPlannerTest {
         SplittableRandom random = new SplittableRandom(seed);
         for (int run = 0; run < 50; run++) {
             long[] holders = new long[random.nextInt(1, 40)];
-            SlotPlanner planner = new SlotPlanner(holders, PATIENCE);
+            SlotPlanner planner = new SlotPlanner(holders, PATIENCE, 1);
             long[] members = {};
             for (long now = 0; now < 2_000; now++) {
                 if (random.nextInt(100) == 0) {

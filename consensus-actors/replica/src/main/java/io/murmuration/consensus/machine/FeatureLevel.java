@@ -76,8 +76,11 @@ public final class FeatureLevel {
     /** Keys and the history are counted by the heap that they take in this release. */
     public static final int PACKED_KEYS = 12;
 
+    /** The description of a worker changes when no session has the former one. */
+    public static final int DESCRIPTIONS = 13;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = PACKED_KEYS;
+    public static final int NEWEST = DESCRIPTIONS;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

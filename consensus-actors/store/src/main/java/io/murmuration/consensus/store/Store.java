@@ -122,7 +122,9 @@ public final class Store implements StateMachine, History {
             case LockMessages.RELEASE -> new ReleaseCommand(in, locks);
             case LockMessages.PROCLAIM -> new ProclaimCommand(in, locks);
             case ConfigCodec.PUBLISH -> new PublishCommand(in, recipeKeys());
-            case StoreCodec.RECIPE -> TxnCommand.readRecipe(in, this);
+            case StoreCodec.RECIPE -> TxnCommand.readRecipe(in, StoreCodec.RECIPE_KEYS, FeatureLevel.RECIPES, this);
+            case StoreCodec.DESCRIPTION ->
+                TxnCommand.readRecipe(in, StoreCodec.DESCRIPTION_KEYS, FeatureLevel.DESCRIPTIONS, this);
             case QueueMessages.COMMAND -> new QueueStoreCommand(in, queues);
             case BarrierMessages.COMMAND -> new BarrierStoreCommand(in, recipeKeys());
             case StoreCodec.RIGHTS -> new RightsCommand(in, this);

@@ -35,6 +35,7 @@ public final class StoreCodec {
     static final int COUNTERS = 15;
     static final int COMPACT_ONCE = 20;
     static final int BEGIN = 21;
+    static final int DESCRIPTION = 29;
 
     static final int RANGE = 1;
     static final int CHILDREN = 2;
@@ -50,6 +51,8 @@ public final class StoreCodec {
 
     /** The prefixes of the keys of scheduled jobs. */
     static final List<Bytes> JOB_KEYS = List.of(JobState.ALL, JobHistory.ALL);
+
+    static final List<Bytes> DESCRIPTION_KEYS = List.of(claimKey(Bytes.of("worker/")));
 
     private StoreCodec() {}
 
@@ -161,6 +164,15 @@ public final class StoreCodec {
      */
     public static byte[] encodeClaim(Bytes name, Bytes value) {
         return StoreFormat.encode(CLAIM, out -> out.put(new Op.Put(claimKey(name), value, 0, false)));
+    }
+
+    /**
+     * Returns the command for a transaction that writes the descriptions of workers. Decode its
+     * response with {@link #decodeTxnResult}.
+     */
+    public static byte[] encodeDescription(Txn txn) {
+        TxnValidation.checkRecipe(txn, DESCRIPTION_KEYS);
+        return encode(DESCRIPTION, txn);
     }
 
     /** Returns the key that stores who claimed a name. */

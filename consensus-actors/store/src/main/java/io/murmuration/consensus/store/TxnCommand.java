@@ -43,10 +43,10 @@ class TxnCommand implements StoreCommand {
     }
 
     /** Reads a transaction on the keys of recipes. */
-    static TxnCommand readRecipe(Input in, Store store) {
+    static TxnCommand readRecipe(Input in, List<Bytes> prefixes, int level, Store store) {
         Txn txn = txn(in);
-        TxnValidation.checkRecipe(txn, StoreCodec.RECIPE_KEYS);
-        return new TxnCommand(txn, FeatureLevel.RECIPES, store);
+        TxnValidation.checkRecipe(txn, prefixes);
+        return new TxnCommand(txn, level, store);
     }
 
     static Txn txn(Input in) {

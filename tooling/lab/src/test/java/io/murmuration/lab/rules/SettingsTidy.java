@@ -21,11 +21,14 @@ final class SettingsTidy {
 
     /**
      * Keys that a library may set for Akka: the extensions that start with an actor system, the
-     * phase for code that ends with a node, and the modules of Jackson that come along.
+     * phase for code that ends with a node, its serializers, and the modules of Jackson that come
+     * along.
      */
     private static final List<String> OF_AKKA = List.of(
             "akka.actor.typed.library-extensions",
             "akka.library-extensions",
+            "akka.actor.serializers",
+            "akka.actor.serialization-bindings",
             "akka.coordinated-shutdown.phases.murmuration-workers-stop",
             "akka.serialization.jackson");
 

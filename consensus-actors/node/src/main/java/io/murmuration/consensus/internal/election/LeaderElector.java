@@ -81,10 +81,6 @@ public final class LeaderElector implements ElectionParticipant.Effects {
     /** Numbers the owners in this process. Sessions differ between processes. */
     private static final AtomicLong OWNERS = new AtomicLong();
 
-    private enum Timer {
-        WAKE
-    }
-
     private final GroupClient store;
     private final SharedSession sessions;
     private final Candidate candidate;
@@ -255,7 +251,7 @@ public final class LeaderElector implements ElectionParticipant.Effects {
         Duration wait = Duration.ofNanos(electionParticipant.wakeNanos(now) - now);
         Duration least = wait.compareTo(SHORTEST_WAKE) < 0 ? SHORTEST_WAKE : wait;
         timers.startSingleTimer(
-                Timer.WAKE, new RunInActor(this::wake), least.compareTo(LONGEST_WAKE) > 0 ? LONGEST_WAKE : least);
+                this, new RunInActor(this::wake), least.compareTo(LONGEST_WAKE) > 0 ? LONGEST_WAKE : least);
     }
 
     @Override
@@ -282,7 +278,7 @@ public final class LeaderElector implements ElectionParticipant.Effects {
         if (under != null) {
             under.forget(sessionListener);
         }
-        timers.cancelAll();
+        timers.cancel(this);
         work.left();
     }
 

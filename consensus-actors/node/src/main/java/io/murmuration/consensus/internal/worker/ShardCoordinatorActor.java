@@ -11,7 +11,6 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.consensus.Election;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Leadership;
-import io.murmuration.consensus.ShardedWorker;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.internal.election.LeaderElector;
@@ -24,12 +23,15 @@ import io.murmuration.consensus.worker.SlotPlanner;
 import io.murmuration.consensus.worker.WorkerLocation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * part in the elections of the slots that the plan assigns to it, and leaves the others. The plan
  * is only a proposal: the election of each slot ensures that the slot runs once.
  */
-final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements LeaderElector.Work {
+final class ShardCoordinatorActor extends AbstractBehavior<Object> implements LeaderElector.Work {
 
     /** Releases all slots and leaves. */
     record Leave(CompletableFuture<Void> left) {}
@@ -52,32 +54,37 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
     /**
      * Describes the worker.
      *
-     * @param proxies of the slots on this node
+     * @param movesAtOnce how many slots move at the same time, while their nodes live
+     * @param proxies get the location of each slot, by its number
+     * @param hosts get {@link WorkerActor.Begin} and {@link WorkerActor.Leave} for each slot
      * @param member whether this node may run slots
      */
-    record Plan<M>(
+    record Plan(
             LeaderElector.Context electionContext,
-            ShardedWorker<M> worker,
-            WorkerSettings<M> settings,
-            WorkerRuns runs,
+            String worker,
+            int slots,
+            int movesAtOnce,
+            WorkerSettings<?> settings,
             String node,
-            List<ActorRef<Object>> proxies,
-            SingletonProxyActor.Places<M> places,
+            IntFunction<Consumer<Object>> proxies,
+            IntFunction<Consumer<Object>> hosts,
+            SingletonProxyActor.Places places,
             boolean member) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardCoordinatorActor.class);
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final long PATIENCE = Duration.ofSeconds(10).toNanos();
 
-    static <M> Behavior<Object> create(Plan<M> plan) {
+    static Behavior<Object> create(Plan plan) {
         return Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new ShardCoordinatorActor<>(context, timers, plan)));
+                context -> Behaviors.withTimers(timers -> new ShardCoordinatorActor(context, timers, plan)));
     }
 
-    private final Plan<M> plan;
+    private final Plan plan;
     private final LeaderElector leaderElector;
     private final List<ElectionWatch> watches = new ArrayList<>();
-    private final Map<Integer, ActorRef<Object>> hosts = new TreeMap<>();
+    private final Map<Integer, Consumer<Object>> hosts = new TreeMap<>();
+    private final BitSet assigned = new BitSet();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final List<WorkerLocation> workerLocation = new ArrayList<>();
     private long[] holders;
@@ -88,15 +95,17 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
     private @Nullable SlotPlanner planner;
     private boolean leads;
 
-    private ShardCoordinatorActor(ActorContext<Object> context, TimerScheduler<Object> timers, Plan<M> plan) {
+    private ShardCoordinatorActor(ActorContext<Object> context, TimerScheduler<Object> timers, Plan plan) {
         super(context);
         this.plan = plan;
-        int slots = plan.worker().slots();
+        int slots = plan.slots();
         holders = new long[slots];
-        plan.proxies()
-                .forEach(proxy -> workerLocation.add(new WorkerLocation(
-                        plan.node(), new SingletonProxyActor.LocationSender<>(proxy, plan.places()))));
-        String election = WorkerNames.members(plan.worker().name());
+        for (int slot = 0; slot < slots; slot++) {
+            workerLocation.add(new WorkerLocation(
+                    plan.node(),
+                    new SingletonProxyActor.LocationSender(plan.proxies().apply(slot), plan.places())));
+        }
+        String election = WorkerNames.members(plan.worker());
         ActorRef<Object> self = context.getSelf();
         leaderElector = new LeaderElector(
                 plan.electionContext(),
@@ -106,8 +115,7 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
                 this,
                 new LeaderElector.Owner(self, timers));
         Kv kv = new Kv(plan.electionContext().store());
-        Bytes prefix = LockKey.queue(
-                LockSpace.ELECTIONS, WorkerNames.slots(plan.worker().name()));
+        Bytes prefix = LockKey.queue(LockSpace.ELECTIONS, WorkerNames.slots(plan.worker()));
         watches.add(ElectionWatch.of(kv, prefix, queues -> {
             List<LockEntry> now = List.copyOf(queues);
             self.tell(new RunInActor(() -> slotsSeen(now)));
@@ -155,7 +163,7 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
         List<List<LockEntry>> bySlot = new ArrayList<>();
         workerLocation.forEach(each -> bySlot.add(new ArrayList<>()));
         for (LockEntry entry : queues) {
-            int slot = WorkerNames.slotOf(plan.worker().name(), entry.names().get(0));
+            int slot = WorkerNames.slotOf(plan.worker(), entry.names().get(0));
             if (slot >= 0 && slot < next.length) {
                 bySlot.get(slot).add(entry);
                 next[slot] = entry.isHeld() ? entry.session() : next[slot];
@@ -186,21 +194,18 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
         }
         SlotPlanner mine = planner;
         if (mine == null) {
-            mine = new SlotPlanner(holders, PATIENCE);
+            mine = new SlotPlanner(holders, PATIENCE, plan.movesAtOnce());
             planner = mine;
         }
         boolean changed = mine.look(
                 members, holders, plan.electionContext().store().timing().nowNanos());
         Bytes text = SlotPlan.encode(mine.plan());
         if (changed || published.isEmpty()) {
-            LOG.info("slots assigned: worker={} members={}", plan.worker().name(), members.length);
+            LOG.info("slots assigned: worker={} members={}", plan.worker(), members.length);
             ActorRef<Object> self = getContext().getSelf();
             leaderElector.proclaim(text).whenComplete((done, failure) -> {
                 if (failure != null) {
-                    LOG.warn(
-                            "slot assignment not published: worker={} reason={}",
-                            plan.worker().name(),
-                            failure.toString());
+                    LOG.warn("slot assignment not published: worker={} reason={}", plan.worker(), failure.toString());
                     self.tell(new RunInActor(() -> planner = null));
                 }
             });
@@ -218,47 +223,32 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
         long self = leaderElector.sessionId();
         long[] owners;
         try {
-            owners = SlotPlan.decode(published, holders.length);
+            // Without a session, the plan may be that of nodes with another number of slots.
+            owners = self == 0 ? new long[holders.length] : SlotPlan.decode(published, holders.length);
         } catch (IllegalArgumentException e) {
-            LOG.error(
-                    "slot assignment not readable: worker={} reason={}",
-                    plan.worker().name(),
-                    e.getMessage());
+            LOG.error("slot assignment not readable: worker={} reason={}", plan.worker(), e.getMessage());
             return;
         }
         for (int slot = 0; slot < owners.length; slot++) {
-            ActorRef<Object> host = hosts.get(slot);
-            if (self != 0 && owners[slot] == self) {
-                hosts.computeIfAbsent(slot, this::host).tell(new WorkerActor.Begin());
-            } else if (host != null) {
-                host.tell(new WorkerActor.Leave("the slot moves to another node", new CompletableFuture<>()));
+            boolean isOwn = self != 0 && owners[slot] == self;
+            if (isOwn != assigned.get(slot)) {
+                assigned.set(slot, isOwn);
+                hosts.computeIfAbsent(slot, plan.hosts()::apply)
+                        .accept(
+                                isOwn
+                                        ? new WorkerActor.Begin()
+                                        : new WorkerActor.Leave(
+                                                "the slot moves to another node", new CompletableFuture<>()));
             }
         }
-    }
-
-    private ActorRef<Object> host(int slot) {
-        ShardedWorker<M> worker = plan.worker();
-        return getContext()
-                .spawn(
-                        WorkerActor.create(new WorkerActor.Plan<>(
-                                plan.electionContext(),
-                                new LeaderElector.Candidate(
-                                        WorkerNames.slots(worker.name()) + slot, 0, plan.node(), Bytes.EMPTY),
-                                worker.name() + "/" + slot,
-                                worker.type(),
-                                token -> worker.behavior(slot, token),
-                                plan.settings(),
-                                plan.runs(),
-                                plan.proxies().get(slot))),
-                        "slot-" + slot);
     }
 
     private Behavior<Object> onLeave(Leave leave) {
         leaving = true;
         List<CompletableFuture<Void>> ends = new ArrayList<>(List.of(over));
-        for (ActorRef<Object> host : hosts.values()) {
+        for (Consumer<Object> host : hosts.values()) {
             CompletableFuture<Void> left = new CompletableFuture<>();
-            host.tell(new WorkerActor.Leave("this node leaves", left));
+            host.accept(new WorkerActor.Leave("this node leaves", left));
             ends.add(left);
         }
         leaderElector.leave("this node leaves");
@@ -289,6 +279,7 @@ final class ShardCoordinatorActor<M> extends AbstractBehavior<Object> implements
 
     @Override
     public void left() {
+        leads = false;
         over.complete(null);
     }
 }

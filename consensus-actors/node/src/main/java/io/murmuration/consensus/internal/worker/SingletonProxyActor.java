@@ -20,6 +20,7 @@ import io.murmuration.consensus.worker.ProxyBuffer;
 import io.murmuration.consensus.worker.WorkerLocation;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,8 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
 
-    /** The worker runs at {@code place}. */
-    record Located<M>(long token, ActorRef<M> place) {}
+    /**
+     * The worker runs at {@code place}.
+     *
+     * @param unreachable why this node cannot send there; empty if it can
+     */
+    record Located<M>(long token, ActorRef<M> place, String unreachable) {}
 
     /** The worker with this token has stopped, or will soon. */
     record Stopped(long token) {}
@@ -51,7 +56,7 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     /** The description of the worker is valid: the proxy may follow its election. */
     record Follow() {}
 
-    /** The description of the worker conflicts with an earlier one. */
+    /** The description of the worker conflicts with that of other nodes, until {@link Follow}. */
     record Refuse(String why) {}
 
     /** A resource that closes without exceptions. */
@@ -74,9 +79,10 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
 
     /** Returns a proxy that follows the worker's election once it receives {@link Follow}. */
     static <M> Behavior<Object> create(
-            Plan<M> plan, LeaderElector.Context electionContext, String node, Places<M> places) {
+            Plan<M> plan, LeaderElector.Context electionContext, String node, Places places) {
         return Behaviors.setup(context -> {
-            WorkerLocation workerLocation = new WorkerLocation(node, new LocationSender<>(context.getSelf(), places));
+            WorkerLocation workerLocation =
+                    new WorkerLocation(node, new LocationSender(context.getSelf()::tell, places));
             Bytes queue = Election.prefix(WorkerNames.singleton(plan.worker()));
             return create(
                     plan, () -> ElectionWatch.of(new Kv(electionContext.store()), queue, workerLocation::look)::close);
@@ -101,6 +107,7 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     private @Nullable ActorRef<Object> undelivered;
     private Set<String> unreachable = Set.of();
     private String conflict = "";
+    private String outOfReach = "";
     private long lost;
     private String why = "";
 
@@ -132,12 +139,16 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onFollow() {
-        watch = follow.get();
+        conflict = "";
+        if (watch == null) {
+            watch = follow.get();
+        }
         return this;
     }
 
     private Behavior<Object> onStopped(Stopped stopped) {
         buffer.gone(stopped.token());
+        outOfReach = buffer.place() == null ? "" : outOfReach;
         return this;
     }
 
@@ -161,7 +172,6 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
 
     private Behavior<Object> onRefuse(Refuse refuse) {
         conflict = refuse.why();
-        LOG.error("worker refused: worker={} reason={}", plan.worker(), conflict);
         ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Refused(plan.worker(), conflict));
         return lose(buffer.clear(), conflict);
     }
@@ -172,14 +182,16 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
             if (undelivered != null) {
                 undelivered.tell(new UndeliveredActor.Placed(getContext().getSelf(), place));
             }
+            outOfReach = located.token() > buffer.token() ? located.unreachable() : outOfReach;
+            lose(outOfReach.isEmpty() ? 0 : buffer.clear(), outOfReach);
             buffer.located(located.token(), place, isUnreachable(place)).forEach(place::tell);
             return this;
         }
         if (!plan.type().isInstance(message)) {
             return lose(1, "they are not of type " + plan.type().getName());
         }
-        if (!conflict.isEmpty()) {
-            return lose(1, conflict);
+        if (!conflict.isEmpty() || !outOfReach.isEmpty()) {
+            return lose(1, conflict.isEmpty() ? outOfReach : conflict);
         }
         M known = plan.type().cast(message);
         long before = buffer.dropped();
@@ -220,22 +232,22 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
 
     /** Finds the actor that an entry of the queue names. */
     @FunctionalInterface
-    interface Places<M> {
+    interface Places {
 
-        ActorRef<M> of(LockEntry entry);
+        Located<Object> of(LockEntry entry);
     }
 
     /** Passes the worker's location to its proxy. */
-    record LocationSender<M>(ActorRef<Object> proxy, Places<M> places) implements WorkerLocation.Listener {
+    record LocationSender(Consumer<Object> proxy, Places places) implements WorkerLocation.Listener {
 
         @Override
         public void at(LockEntry holder) {
-            proxy.tell(new Located<>(holder.token(), places.of(holder)));
+            proxy.accept(places.of(holder));
         }
 
         @Override
         public void nowhere(long token) {
-            proxy.tell(new Stopped(token));
+            proxy.accept(new Stopped(token));
         }
     }
 }

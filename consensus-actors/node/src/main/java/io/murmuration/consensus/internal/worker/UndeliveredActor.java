@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.worker;
 
 import akka.actor.Dropped;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -24,7 +25,7 @@ final class UndeliveredActor extends AbstractBehavior<Object> {
     /** This proxy has stopped. */
     private record Gone(ActorRef<Object> proxy) {}
 
-    private static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
+    static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
 
     private final Map<ActorRef<Object>, ActorRef<?>> places = new LinkedHashMap<>();
 
@@ -72,11 +73,14 @@ final class UndeliveredActor extends AbstractBehavior<Object> {
     }
 
     private String why(Dropped dropped) {
-        if (!dropped.reason().contains("versized")) {
-            return dropped.reason();
-        }
-        String most = getContext().getSystem().settings().config().getString(FRAME);
-        return "a " + dropped.message().getClass().getName() + " is too large for Akka to send to another node ("
-                + FRAME + " = " + most + "): split it, or raise that setting on every node";
+        return dropped.reason().contains("versized")
+                ? tooLarge(dropped.message(), getContext().getSystem())
+                : dropped.reason();
+    }
+
+    static String tooLarge(Object message, ActorSystem<?> system) {
+        String most = system.settings().config().getString(FRAME);
+        return "a " + message.getClass().getName() + " is too large for Akka to send to another node (" + FRAME + " = "
+                + most + "): split it, or raise that setting on every node";
     }
 }

@@ -14,13 +14,11 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.internal.election.LeaderElector;
 import io.murmuration.consensus.internal.election.LeaderElector.RunInActor;
-import io.murmuration.consensus.worker.LeadershipLifecycle;
 import io.murmuration.consensus.worker.WorkerMailbox;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,66 +70,42 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
     }
 
     private final Plan<M> plan;
-    private final TimerScheduler<Object> timers;
-    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
-    private LeaderElector leaderElector;
-    private boolean wanted;
+    private final SlotCandidate candidate;
+    private volatile @Nullable Leadership led;
     private final WorkerMailbox<M, ActorRef<M>> workerMailbox;
 
     private WorkerActor(ActorContext<Object> context, TimerScheduler<Object> timers, Plan<M> plan) {
         super(context);
         this.plan = plan;
-        this.timers = timers;
         workerMailbox = new WorkerMailbox<>(plan.settings().bufferMessages(), this);
-        leaderElector = leaderElector();
-    }
-
-    private LeaderElector leaderElector() {
-        String place = ActorRefResolver.get(getContext().getSystem())
-                .toSerializationFormat(getContext().getSelf());
-        return new LeaderElector(
+        String place = ActorRefResolver.get(context.getSystem()).toSerializationFormat(context.getSelf());
+        candidate = new SlotCandidate(
                 plan.electionContext(),
-                plan.settings()
-                        .lifecycleSettings(plan.electionContext().sessions().ttl()),
+                plan.settings(),
                 plan.candidate().withValue(Bytes.of(place)),
                 this,
-                new LeaderElector.Owner(getContext().getSelf(), timers));
+                new LeaderElector.Owner(context.getSelf(), timers));
+        plan.runs().parent(context.getSelf().path(), child -> led);
     }
 
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
                 .onMessage(RunInActor.class, runInActor -> then(runInActor.work()))
-                .onMessage(Begin.class, begin -> then(this::begin))
-                .onMessage(Leave.class, this::onLeave)
-                .onMessage(LeaderElector.Resign.class, resign -> then(() -> leaderElector.resign(resign)))
+                .onMessage(Begin.class, begin -> then(candidate::begin))
+                .onMessage(Leave.class, leave -> then(() -> candidate.leave(leave.why(), leave.left())))
+                .onMessage(
+                        LeaderElector.Resign.class,
+                        resign -> then(() -> candidate.elector().resign(resign)))
                 .onMessage(RunEnded.class, this::onRunEnded)
                 .onMessage(Rejected.class, away -> lost("they arrived when the worker's session may have expired"))
                 .onAnyMessage(this::onMessage)
                 .build();
     }
 
-    private void begin() {
-        wanted = true;
-        if (leaderElector.phase() == LeadershipLifecycle.Phase.LEFT) {
-            leaderElector = leaderElector();
-        }
-        leaderElector.begin();
-    }
-
-    private Behavior<Object> onLeave(Leave leave) {
-        wanted = false;
-        if (leaderElector.phase() == LeadershipLifecycle.Phase.LEFT) {
-            leave.left().complete(null);
-            return this;
-        }
-        waiting.add(leave.left());
-        return then(() -> leaderElector.leave(leave.why()));
-    }
-
     private Behavior<Object> then(Runnable work) {
         work.run();
-        workerMailbox.follow(leaderElector.phase());
+        workerMailbox.follow(candidate.elector().phase());
         // Stays after it has left the election: messages on their way here are forwarded to the
         // next leader.
         return this;
@@ -154,7 +128,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
         plan.runs().ended();
         return then(() -> {
             if (workerMailbox.ended(ended.run())) {
-                leaderElector.ended();
+                candidate.elector().ended();
             }
         });
     }
@@ -182,7 +156,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
     @Override
     public void here(long token) {
         LOG.info("worker started: worker={} token={}", plan.worker(), token);
-        plan.proxy().tell(new SingletonProxyActor.Located<>(token, getContext().getSelf()));
+        plan.proxy().tell(new SingletonProxyActor.Located<>(token, getContext().getSelf(), ""));
         ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Started(plan.worker(), token));
     }
 
@@ -193,6 +167,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
 
     @Override
     public void start(Leadership leadership) {
+        led = leadership;
         plan.runs().started(workerMailbox.token() != 0);
         long run = workerMailbox.begin(leadership.epoch());
         ActorRef<Object> self = getContext().getSelf();
@@ -241,10 +216,6 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
 
     @Override
     public void left() {
-        waiting.forEach(each -> each.complete(null));
-        waiting.clear();
-        if (wanted) {
-            getContext().getSelf().tell(new Begin());
-        }
+        candidate.left();
     }
 }

@@ -1,22 +1,13 @@
 package io.murmuration.consensus.internal.worker;
 
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.api.OpResult;
-import io.murmuration.consensus.api.TxnResult;
-import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.consensus.store.StoreCodec;
-import java.util.concurrent.CompletionStage;
 
-/**
- * Names of workers and of their elections. The store ensures that all nodes use one name for the
- * same kind of worker and the same type of messages.
- */
+/** Names of workers and of their elections. */
 public final class WorkerNames {
 
     /** First character of the toolkit's own elections. Applications cannot use it. */
     public static final char OWN = '_';
 
-    private static final String CLAIM = "worker/";
     private static final int LONGEST = 200;
     private static final int SLOT_DIGITS = 4;
 
@@ -59,28 +50,5 @@ public final class WorkerNames {
         boolean isNumber =
                 !slot.isEmpty() && slot.length() <= SLOT_DIGITS && slot.chars().allMatch(Character::isDigit);
         return isNumber ? Integer.parseInt(slot) : -1;
-    }
-
-    /**
-     * Registers the description under the name, if there is none yet; returns the registered one.
-     */
-    static CompletionStage<String> claim(GroupClient store, String name, String description) {
-        return store.command(
-                        () -> StoreCodec.encodeClaim(Bytes.of(CLAIM + name), Bytes.of(description)),
-                        StoreCodec::decodeTxnResult)
-                .thenApply(result -> result.succeeded() ? description : first(result));
-    }
-
-    private static String first(TxnResult result) {
-        OpResult.Found found = (OpResult.Found) result.results().get(0);
-        return found.entries().get(0).value().utf8();
-    }
-
-    /** Returns how a description conflicts with the registered one; empty if they are equal. */
-    static String conflict(String name, String wanted, String agreed) {
-        return wanted.equals(agreed)
-                ? ""
-                : "worker '" + name + "' is described as " + wanted + " here, and was described before as " + agreed
-                        + ": rename one of them, or make both descriptions the same";
     }
 }

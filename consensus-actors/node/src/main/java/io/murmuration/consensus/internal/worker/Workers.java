@@ -1,18 +1,24 @@
 package io.murmuration.consensus.internal.worker;
 
 import akka.Done;
+import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
+import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.CoordinationStats;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityStats;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.ShardedWorker;
 import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.SingletonWorker;
+import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.api.Reason;
-import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.election.LeaderElector;
@@ -26,11 +32,16 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,20 +51,23 @@ import org.slf4j.LoggerFactory;
 public final class Workers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
-    private static final Duration RETRY = Duration.ofMillis(200);
     private static final Duration ENDING = Duration.ofMillis(500);
+
+    /** So many slots of entities move at once, or an eighth of all. */
+    private static final int MOVES = 4;
 
     private final ActorSystem<?> system;
     private final LeaderElector.Context electionContext;
     private final RunningCode code;
     private final Membership membership;
     private final AtomicLong actors = new AtomicLong();
+    private final AtomicReference<String> unreachableLogged = new AtomicReference<>("");
     private final Map<String, Known> known = new LinkedHashMap<>();
     private final Set<Open> open = new LinkedHashSet<>();
     private final List<WorkerRuns> runs = new ArrayList<>();
     private @Nullable UnreachableNodes unreachable;
     private @Nullable ActorRef<Object> undelivered;
-    private boolean stopping;
+    private volatile boolean stopping;
     private @Nullable CompletableFuture<Done> stopped;
 
     /** A worker that this node has described. */
@@ -169,7 +183,7 @@ public final class Workers {
     private synchronized Object handle(String name, String description, Supplier<Object> make) {
         Known before = known.get(name);
         if (before != null) {
-            String conflict = WorkerNames.conflict(name, description, before.description());
+            String conflict = WorkerDescription.conflict(name, description, before.description());
             if (!conflict.isEmpty()) {
                 throw new IllegalArgumentException(conflict);
             }
@@ -181,30 +195,23 @@ public final class Workers {
     }
 
     private <M> ActorRef<Object> begin(SingletonWorker<M> worker, String description) {
-        String election = WorkerNames.singleton(worker.name());
         ActorRef<Object> proxy = proxy(SingletonProxyActor.create(
                 new SingletonProxyActor.Plan<>(worker.name(), worker.type(), worker.settings()),
                 electionContext,
                 node(),
-                this::<M>placeOf));
-        claim(worker.name(), description).whenComplete((conflict, failure) -> {
-            if (conflict != null && !conflict.isEmpty()) {
-                proxy.tell(new SingletonProxyActor.Refuse(conflict));
-            } else if (conflict != null) {
-                proxy.tell(new SingletonProxyActor.Follow());
-                hostIfAdmitted(worker, election, proxy);
-            }
-        });
+                this::placeOf));
+        describe(worker.name(), description, List.of(proxy), context -> hostIfAdmitted(worker, context, proxy));
         return proxy;
     }
 
-    private <M> void hostIfAdmitted(SingletonWorker<M> worker, String election, ActorRef<Object> proxy) {
+    private <M> void hostIfAdmitted(SingletonWorker<M> worker, LeaderElector.Context context, ActorRef<Object> proxy) {
+        String election = WorkerNames.singleton(worker.name());
         if (!admits(worker.settings())) {
             return;
         }
         ActorRef<Object> actor = spawn(
                 WorkerActor.create(new WorkerActor.Plan<>(
-                        electionContext,
+                        context,
                         new LeaderElector.Candidate(election, 0, node(), Bytes.EMPTY),
                         worker.name(),
                         worker.type(),
@@ -240,33 +247,127 @@ public final class Workers {
             proxies.add(proxy(SingletonProxyActor.create(
                     new SingletonProxyActor.Plan<>(worker.name() + "/" + slot, worker.type(), share))));
         }
-        claim(worker.name(), description).whenComplete((conflict, failure) -> {
-            if (conflict != null && !conflict.isEmpty()) {
-                proxies.forEach(proxy -> proxy.tell(new SingletonProxyActor.Refuse(conflict)));
-            } else if (conflict != null) {
-                slots(worker, share, proxies);
-            }
+        describe(worker.name(), description, proxies, context -> {
+            WorkerRuns counts = runs(worker.name());
+            IntFunction<Consumer<Object>> hosts = slot -> spawn(
+                    WorkerActor.create(new WorkerActor.Plan<>(
+                            context,
+                            new LeaderElector.Candidate(
+                                    WorkerNames.slots(worker.name()) + slot, 0, node(), Bytes.EMPTY),
+                            worker.name() + "/" + slot,
+                            worker.type(),
+                            token -> worker.behavior(slot, token),
+                            share,
+                            counts,
+                            proxies.get(slot))),
+                    "slot")::tell;
+            coordinate(
+                    new ShardCoordinatorActor.Plan(
+                            context,
+                            worker.name(),
+                            worker.slots(),
+                            1,
+                            share,
+                            node(),
+                            slot -> proxies.get(slot)::tell,
+                            hosts,
+                            this::placeOf,
+                            admits(share)),
+                    () -> CompletableFuture.completedFuture(null));
         });
         return new Shards<>(worker.slots(), proxies);
     }
 
-    private <M> void slots(ShardedWorker<M> worker, WorkerSettings<M> share, List<ActorRef<Object>> proxies) {
-        ShardCoordinatorActor.Plan<M> plan = new ShardCoordinatorActor.Plan<>(
-                electionContext,
-                worker,
-                share,
-                runs(worker.name()),
+    /** Runs entities on this node, and returns the way to all of their type. */
+    public <M> Entities<M> entities(EntityType<M> type) {
+        String description =
+                "entities in " + type.slots() + " slots of " + type.settings().typeName();
+        type.settings().lifecycleSettings(electionContext.sessions().ttl());
+        Object handle = handle(type.name(), description, () -> begin(type, description));
+        @SuppressWarnings("unchecked") // the description, which is the same, names the type of messages
+        Entities<M> entities = (Entities<M>) handle;
+        return entities;
+    }
+
+    private <M> Entities<M> begin(EntityType<M> type, String description) {
+        WorkerDescription described =
+                new WorkerDescription(electionContext, type.name(), description, this::isStopping);
+        RegionActor.Shared<M> shared = RegionActor.Shared.of(type, ActorRefResolver.get(system));
+        ActorRef<Object> region = spawn(
+                RegionActor.create(new RegionActor.Plan<>(shared, described.context(), node(), runs(type.name()))),
+                "entities");
+        unreachableNodes().add(region);
+        IntFunction<Consumer<Object>> slots = slot -> message -> region.tell(new RegionActor.ForSlot(slot, message));
+        ShardCoordinatorActor.Plan plan = new ShardCoordinatorActor.Plan(
+                described.context(),
+                type.name(),
+                type.slots(),
+                Math.max(MOVES, type.slots() / 8),
+                type.settings(),
                 node(),
-                proxies,
-                this::<M>placeOf,
-                admits(worker.settings()));
+                slots,
+                slots,
+                this::placeOf,
+                admits(type.settings()));
+        Leaving drain = () -> {
+            CompletableFuture<Void> drained = new CompletableFuture<>();
+            region.tell(new RegionActor.Drain(drained));
+            return drained;
+        };
+        Consumer<String> verdicts = verdicts(type.name(), List.of(region), () -> coordinate(plan, drain));
+        described.start(conflict -> {
+            verdicts.accept(conflict);
+            if (!conflict.isEmpty()) {
+                ListenerCalls.tell(type.settings().listener(), new WorkerEvent.Refused(type.name(), conflict));
+            }
+        });
+        return new Entities<>(new EntitySender<>(system, shared, region));
+    }
+
+    /** Returns the entities of this node, for each type. */
+    public synchronized List<EntityStats> entityStats() {
+        return known.values().stream()
+                .map(Known::handle)
+                .filter(Entities.class::isInstance)
+                .map(each -> ((Entities<?>) each).stats())
+                .toList();
+    }
+
+    /** @param then what else this node does before it stops, after its slots have left */
+    private void coordinate(ShardCoordinatorActor.Plan plan, Leaving then) {
         ActorRef<Object> actor = spawn(ShardCoordinatorActor.create(plan), "slots");
         Leaving leaving = () -> {
             CompletableFuture<Void> left = new CompletableFuture<>();
             actor.tell(new ShardCoordinatorActor.Leave(left));
-            return left;
+            return left.thenCompose(done -> then.leave());
         };
         opened(new Open("", actor, leaving), new CompletableFuture<>());
+    }
+
+    /**
+     * Returns a behavior that handles no message after the worker or entity above it may have lost
+     * its session.
+     */
+    public <T> Behavior<T> guard(ActorPath child, Behavior<T> behavior) {
+        List<WorkerRuns> all;
+        synchronized (this) {
+            all = List.copyOf(runs);
+        }
+        Leadership leadership = all.stream()
+                .map(each -> each.leadershipAbove(child))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "only an actor below a worker or an entity can be guarded, not " + child));
+        AtomicBoolean logged = new AtomicBoolean();
+        Runnable rejected = () -> {
+            if (!logged.getAndSet(true)) {
+                LOG.warn("messages dropped: actor={} reason=the session of its worker may have expired", child);
+            }
+        };
+        Behavior<Object> any = behavior.unsafeCast();
+        return Behaviors.intercept(() -> new LeadershipInterceptor<>(Object.class, leadership, rejected), any)
+                .narrow();
     }
 
     private ActorRef<Object> proxy(Behavior<Object> behavior) {
@@ -309,49 +410,53 @@ public final class Workers {
     }
 
     /**
-     * Registers a worker's description, and retries until that is answered. Completed with the
-     * conflict, empty if there is none.
+     * Registers a worker's description, and calls {@code host} when the store has first taken it.
      */
-    CompletionStage<String> claim(String name, String description) {
-        CompletableFuture<String> conflict = new CompletableFuture<>();
-        claim(name, description, conflict, null);
-        return conflict;
+    private void describe(
+            String name, String description, List<ActorRef<Object>> proxies, Consumer<LeaderElector.Context> host) {
+        WorkerDescription described = new WorkerDescription(electionContext, name, description, this::isStopping);
+        described.start(verdicts(name, proxies, () -> host.accept(described.context())));
     }
 
-    /** @param logged why the attempt before has failed */
-    private void claim(String name, String description, CompletableFuture<String> conflict, @Nullable Reason logged) {
-        WorkerNames.claim(electionContext.store(), name, description).whenComplete((agreed, failure) -> {
-            if (agreed != null) {
-                conflict.complete(WorkerNames.conflict(name, description, agreed));
-            } else if (isStopping()) {
-                conflict.cancel(false);
-            } else {
-                Reason why = GroupClient.reasonOf(failure).reason();
-                if (why != logged) {
-                    LOG.warn("worker not started yet, will retry: worker={} reason={}", name, String.valueOf(failure));
-                }
-                electionContext.store().timing().again(RETRY, () -> claim(name, description, conflict, why));
+    private Consumer<String> verdicts(String name, List<ActorRef<Object>> proxies, Runnable host) {
+        AtomicBoolean hosted = new AtomicBoolean();
+        return conflict -> {
+            if (!conflict.isEmpty()) {
+                LOG.error(
+                        "worker refused until no node has the other description: worker={} reason={}", name, conflict);
             }
-        });
+            Object verdict =
+                    conflict.isEmpty() ? new SingletonProxyActor.Follow() : new SingletonProxyActor.Refuse(conflict);
+            proxies.forEach(proxy -> proxy.tell(verdict));
+            if (conflict.isEmpty() && !hosted.getAndSet(true)) {
+                host.run();
+            }
+        };
     }
 
-    private synchronized boolean isStopping() {
+    private boolean isStopping() {
         return stopping;
     }
 
     /** Returns the actor that the entry's value names; the dead letters if it cannot be reached. */
-    <M> ActorRef<M> placeOf(LockEntry entry) {
+    private SingletonProxyActor.Located<Object> placeOf(LockEntry entry) {
         String path = entry.value().utf8();
-        boolean reachable = path.contains("@") || entry.node().equals(node());
-        if (!reachable) {
-            LOG.warn(
-                    "worker cannot be reached: node={} reason=no Akka remoting there: remove akka.actor.provider"
-                            + " = local; an actor system of your own includes murmuration-artery.conf",
-                    entry.node());
+        String own = system.address().protocol();
+        String why = "";
+        if (!path.contains("@") || !system.address().hasGlobalScope()) {
+            why = "the worker runs on node " + entry.node() + ", and " + (path.contains("@") ? "this" : "that")
+                    + " node has no Akka remoting: remove akka.actor.provider = local; an actor system of your own includes murmuration-artery.conf";
+        } else if (!path.startsWith(own + ":")) {
+            why = "the worker runs on node " + entry.node() + ", whose actors speak "
+                    + path.substring(0, Math.max(0, path.indexOf(':'))) + ", and those of this node speak " + own
+                    + ": messages cannot pass between the two kinds";
         }
-        return reachable
-                ? ActorRefResolver.get(system).resolveActorRef(path)
-                : system.deadLetters().unsafeUpcast();
+        if (!why.isEmpty() && !why.equals(unreachableLogged.getAndSet(why))) {
+            LOG.warn("worker cannot be reached: node={} reason={}", entry.node(), why);
+        }
+        ActorRef<Object> place =
+                why.isEmpty() ? ActorRefResolver.get(system).resolveActorRef(path) : system.deadLetters();
+        return new SingletonProxyActor.Located<>(entry.token(), place, why);
     }
 
     /**

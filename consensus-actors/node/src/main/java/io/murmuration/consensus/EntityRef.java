@@ -1,0 +1,51 @@
+package io.murmuration.consensus;
+
+import akka.actor.typed.ActorRef;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.internal.worker.EntitySender;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Sends messages from this node to one entity, each at most once. It cannot be part of a message to
+ * another node: send the id. Thread-safe.
+ */
+public final class EntityRef<M> {
+
+    private final EntitySender<M> sender;
+    private final String id;
+    private final int slot;
+
+    EntityRef(EntitySender<M> sender, String id, int slot) {
+        this.sender = sender;
+        this.id = id;
+        this.slot = slot;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    /** Sends a message. If it is dropped, the node that drops it reports {@link WorkerEvent.Dropped}. */
+    public void tell(M message) {
+        sender.tell(slot, id, message);
+    }
+
+    /**
+     * Sends a message, and returns the reply. It fails at once with {@link CoordinationException} if the message is
+     * dropped, or if the entity throws while it handles the message. It fails with {@link TimeoutException} if no
+     * reply comes, as after a crash of the entity's node: the message may have been handled then, or may still be.
+     *
+     * @param message creates the message from the address for the reply
+     */
+    public <R> CompletionStage<R> ask(Function<ActorRef<R>, M> message, Duration timeout) {
+        return sender.ask(slot, id, message, timeout);
+    }
+
+    @Override
+    public String toString() {
+        return sender.describe(id);
+    }
+}

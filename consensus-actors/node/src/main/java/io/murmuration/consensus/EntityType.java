@@ -1,0 +1,146 @@
+package io.murmuration.consensus;
+
+import akka.actor.typed.Behavior;
+import akka.annotation.InternalApi;
+import io.murmuration.consensus.entity.Region;
+import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.internal.worker.WorkerNames;
+import io.murmuration.consensus.internal.worker.WorkerSettings;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Describes actors of which each id has one, such as a cart for each customer. See {@link Coordination#entities}.
+ * The ids are spread over slots, which move between nodes as those of a {@link ShardedWorker} do. An entity
+ * handles no message after the session of its node may have expired. Immutable and thread-safe.
+ *
+ * @param <M> their messages, which Akka must be able to serialize
+ */
+public final class EntityType<M> {
+
+    private static final Duration IDLE = Duration.ofMinutes(2);
+    private static final int MAX_ACTIVE = 100_000;
+    private static final int BUFFER = 100_000;
+
+    private record Kind<M>(String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {}
+
+    private final Kind<M> kind;
+    private final WorkerSettings<M> settings;
+    private final Duration idleTimeout;
+    private final int maxActive;
+
+    private EntityType(Kind<M> kind, WorkerSettings<M> settings, Duration idleTimeout, int maxActive) {
+        this.kind = kind;
+        this.settings = settings;
+        this.idleTimeout = idleTimeout;
+        this.maxActive = maxActive;
+    }
+
+    /**
+     * Returns a type of entities.
+     *
+     * @param name the same on all nodes, 1 to 200 bytes. No worker may have it
+     * @param type of the messages, the same on all nodes
+     * @param slots 1 to 4,096, the same on all nodes. Take some ten for each node that the cluster may ever have
+     * @param behavior creates the behavior of an entity, in that entity's actor
+     */
+    public static <M> EntityType<M> of(
+            String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {
+        Kind<M> kind = new Kind<>(WorkerNames.check(name), type, ShardedWorker.checkSlots(slots), behavior);
+        return new EntityType<>(kind, WorkerSettings.<M>usual(type.getName()).withBuffer(BUFFER), IDLE, MAX_ACTIVE);
+    }
+
+    private EntityType<M> with(WorkerSettings<M> changed) {
+        return new EntityType<>(kind, changed, idleTimeout, maxActive);
+    }
+
+    /**
+     * Stops an entity that has got no message through an {@link EntityRef} for this long, at most 100 days. The default is two minutes.
+     */
+    public EntityType<M> withIdleTimeout(Duration timeout) {
+        if (timeout.isNegative() || timeout.isZero()) {
+            throw new IllegalArgumentException("the idle timeout must be positive, not " + timeout);
+        }
+        return new EntityType<>(kind, settings, Timing.bounded(timeout), maxActive);
+    }
+
+    /**
+     * Sets how many entities a node keeps; the default is 100,000. Beyond that, it stops those that have been idle for the longest time. An entity with
+     * waiting messages is not stopped for this reason.
+     */
+    public EntityType<M> withMaxActive(int entities) {
+        if (entities < 1) {
+            throw new IllegalArgumentException("a node must be allowed 1 entity or more, not " + entities);
+        }
+        return new EntityType<>(kind, settings, idleTimeout, entities);
+    }
+
+    /**
+     * Sets how many messages may wait on a node; the default is 100,000. One id may take half of that.
+     */
+    public EntityType<M> withBuffer(int messages) {
+        if (messages < 1) {
+            throw new IllegalArgumentException("the buffer of entities must hold 1 message or more, not " + messages);
+        }
+        return with(settings.withBuffer(messages));
+    }
+
+    /**
+     * Stops entities with a message, so that they can finish work of their own. Without one, an entity is stopped between two messages.
+     *
+     * @param deadline after which an entity is stopped all the same. A slot that moves has this time for all its entities and their messages; the default is 3 s
+     */
+    public EntityType<M> withStopMessage(M message, Duration deadline) {
+        return with(settings.withStopMessage(message, deadline));
+    }
+
+    /** As {@link ShardedWorker#withTag}. */
+    public EntityType<M> withTag(String key, String value) {
+        return with(settings.withTag(key, value));
+    }
+
+    /** As {@link SingletonWorker#withStopMargin}. */
+    public EntityType<M> withStopMargin(Duration margin) {
+        return with(settings.withStopMargin(margin));
+    }
+
+    /** As {@link SingletonWorker#withType}. */
+    public EntityType<M> withType(String typeName) {
+        return with(settings.withType(typeName));
+    }
+
+    /** As {@link ShardedWorker#withListener}. Starts and stops are those of slots. */
+    public EntityType<M> withListener(Consumer<WorkerEvent> listener) {
+        return with(settings.withListener(listener));
+    }
+
+    public String name() {
+        return kind.name();
+    }
+
+    public int slots() {
+        return kind.slots();
+    }
+
+    @InternalApi
+    public Class<M> type() {
+        return kind.type();
+    }
+
+    @InternalApi
+    public Behavior<M> behavior(EntityContext entity) {
+        return kind.behavior().apply(entity);
+    }
+
+    @InternalApi
+    public WorkerSettings<M> settings() {
+        return settings;
+    }
+
+    @InternalApi
+    public Region.Settings limits() {
+        long stopNanos = Timing.bounded(settings.stopDeadline()).toNanos();
+        return new Region.Settings(slots(), settings.bufferMessages(), maxActive, idleTimeout.toNanos(), stopNanos);
+    }
+}

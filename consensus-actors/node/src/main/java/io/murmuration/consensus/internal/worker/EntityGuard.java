@@ -1,0 +1,154 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.Signal;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.serialization.SerializationExtension;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.entity.Entity;
+import io.murmuration.consensus.entity.Envelope;
+import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
+import io.murmuration.security.text.ShownText;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands before the behavior of one life of an entity. It stops the entity once this node may no longer lead its slot, opens envelopes, and tells the region which were taken.
+ *
+ * <p>It catches what the behavior throws: Akka would keep that exception for as long as the region lives, since the region watches with a message of its own.
+ */
+final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext {
+
+    /** What the entities of one run of a slot share. */
+    record Run(RegionActor.Shared<?> shared, ActorRef<Object> region, Leadership leadership) {}
+
+    /** An entity has taken its next message. */
+    record Taken(Entity<EntityMessage, ActorRef<Object>> entity) {}
+
+    /** An entity asks to be stopped. */
+    record Passivate(Entity<EntityMessage, ActorRef<Object>> entity) {}
+
+    /** An entity stops, because the session of its slot may have expired. */
+    record Expired(int slot) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(EntityGuard.class);
+
+    private final Run run;
+    private final Entity<EntityMessage, ActorRef<Object>> entity;
+
+    private EntityGuard(Run run, Entity<EntityMessage, ActorRef<Object>> entity) {
+        super(Object.class);
+        this.run = run;
+        this.entity = entity;
+    }
+
+    static Behavior<Object> create(Run run, Entity<EntityMessage, ActorRef<Object>> entity) {
+        EntityGuard guard = new EntityGuard(run, entity);
+        return Behaviors.intercept(
+                () -> guard,
+                Behaviors.setup(context -> run.shared().type().behavior(guard).unsafeCast()));
+    }
+
+    @Override
+    public String id() {
+        return entity.id();
+    }
+
+    @Override
+    public long token() {
+        return run.leadership().epoch();
+    }
+
+    @Override
+    public Compare guard() {
+        return run.leadership().guard();
+    }
+
+    @Override
+    public void passivate() {
+        run.region().tell(new Passivate(entity));
+    }
+
+    @Override
+    public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
+        try {
+            return run.leadership().isValid() ? target.start(context) : expired();
+        } catch (Exception | AssertionError e) {
+            return failed(e);
+        }
+    }
+
+    @Override
+    public Behavior<Object> aroundReceive(
+            TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        if (!run.leadership().isValid()) {
+            return expired();
+        }
+        @SuppressWarnings("unchecked") // only the region sends envelopes
+        Envelope<EntityMessage> envelope = message instanceof Envelope ? (Envelope<EntityMessage>) message : null;
+        Object opened = message;
+        if (envelope != null) {
+            run.region().tell(new Taken(entity));
+            try {
+                opened = open(envelope, context);
+            } catch (Exception e) {
+                // Scala throws undeclared checked exceptions.
+                run.shared()
+                        .drops()
+                        .drop(envelope, Failure.dropped(Reason.MALFORMED, "the entity's node cannot read it: " + e));
+                return Behaviors.same();
+            }
+        }
+        try {
+            return target.apply(context, opened);
+        } catch (Exception | AssertionError e) {
+            if (envelope != null) {
+                run.shared().drops().answer(envelope, new Failure(Outcome.UNKNOWN, Reason.MACHINE, e.toString()));
+            }
+            return failed(e);
+        }
+    }
+
+    private Object open(Envelope<EntityMessage> envelope, TypedActorContext<Object> context) {
+        EntityMessage content = Objects.requireNonNull(envelope.content());
+        Object message = content instanceof EntityMessage.Plain plain
+                ? plain.message()
+                : content.open(SerializationExtension.get(context.asJava().getSystem()));
+        return run.shared().type().type().cast(message);
+    }
+
+    @Override
+    public Behavior<Object> aroundSignal(
+            TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
+        try {
+            return signal instanceof Terminated && !run.leadership().isValid()
+                    ? expired()
+                    : target.apply(context, signal);
+        } catch (Exception | AssertionError e) {
+            return failed(e);
+        }
+    }
+
+    private Behavior<Object> expired() {
+        run.region().tell(new Expired(entity.slot()));
+        return Behaviors.stopped();
+    }
+
+    private Behavior<Object> failed(Throwable thrown) {
+        LOG.error(
+                "entity failed, and starts again with its next message: entities={} id={}",
+                run.shared().type().name(),
+                ShownText.one(id()),
+                thrown);
+        return Behaviors.stopped();
+    }
+}

@@ -1,0 +1,118 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.Dropped;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.ActorSystem;
+import akka.serialization.SerializationExtension;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.entity.Envelope;
+import io.murmuration.consensus.internal.worker.EntityMessage.Batch;
+import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Packs the messages of one region into batches that fit Akka's frames. Only that actor uses it. */
+final class RegionWire {
+
+    /** For Akka's header, and the path of the sender. */
+    private static final int HEADER_BYTES = 2_048;
+
+    private final ActorSystem<?> system;
+    private final ActorRefResolver resolver;
+    private final EntityDrops drops;
+    private final String path;
+    private final long maxBytes;
+    private String unreachable = "";
+
+    RegionWire(ActorSystem<?> system, ActorRef<Object> region, EntityDrops drops) {
+        this.system = system;
+        this.drops = drops;
+        resolver = ActorRefResolver.get(system);
+        path = resolver.toSerializationFormat(region);
+        maxBytes = system.settings().config().getBytes(UndeliveredActor.FRAME) - HEADER_BYTES;
+    }
+
+    /** Returns the address of this region for other nodes. */
+    String path() {
+        return path;
+    }
+
+    ActorRef<Object> sender(Batch batch) {
+        return resolver.resolveActorRef(batch.from());
+    }
+
+    /** Sets why the dead letters stand for the place of a slot. */
+    void cannotReach(String why) {
+        unreachable = why;
+    }
+
+    void transmit(ActorRef<Object> place, List<Envelope<EntityMessage>> envelopes, boolean back) {
+        if (place.path().address().hasLocalScope()) {
+            // The dead letters, or a region that this node had before it was restarted.
+            if (place.equals(system.deadLetters()) && !unreachable.isEmpty()) {
+                envelopes.forEach(each -> drops.drop(each, Failure.dropped(Reason.UNSUPPORTED, unreachable)));
+            }
+            return;
+        }
+        List<Envelope<EntityMessage>> batch = new ArrayList<>(envelopes.size());
+        long bytes = 0;
+        for (Envelope<EntityMessage> envelope : envelopes) {
+            Envelope<EntityMessage> packed = pack(envelope);
+            if (packed == null) {
+                continue;
+            }
+            int size = EntitySerializer.size(packed);
+            if (bytes + size > maxBytes) {
+                place.tell(new Batch(path, back, batch));
+                batch = new ArrayList<>();
+                bytes = 0;
+            }
+            batch.add(packed);
+            bytes += size;
+        }
+        if (!batch.isEmpty()) {
+            place.tell(new Batch(path, back, batch));
+        }
+    }
+
+    /** Returns null if the message was dropped. */
+    private @Nullable Envelope<EntityMessage> pack(Envelope<EntityMessage> envelope) {
+        if (!(envelope.content() instanceof EntityMessage.Plain plain)) {
+            return envelope;
+        }
+        Envelope<EntityMessage> packed;
+        try {
+            packed = new Envelope<>(
+                    envelope.slot(),
+                    envelope.token(),
+                    envelope.id(),
+                    plain.pack(SerializationExtension.get(system), resolver));
+        } catch (Exception e) {
+            // Scala throws undeclared checked exceptions.
+            drops.drop(
+                    envelope,
+                    Failure.dropped(
+                            Reason.MALFORMED,
+                            "a " + plain.message().getClass().getName()
+                                    + " cannot be serialized for another node; it needs WireMessage, or a serializer of its own: "
+                                    + e));
+            return null;
+        }
+        if (EntitySerializer.size(packed) > maxBytes) {
+            drops.drop(envelope, Failure.dropped(Reason.TOO_LARGE, UndeliveredActor.tooLarge(plain.message(), system)));
+            return null;
+        }
+        return packed;
+    }
+
+    /** Akka's remoting has dropped a message, which may be a batch of this region. */
+    void dropped(Dropped dropped) {
+        if (dropped.message() instanceof Batch batch && batch.from().equals(path)) {
+            Failure failure =
+                    Failure.dropped(Reason.OVERLOADED, "Akka's remoting has not sent it: " + dropped.reason());
+            batch.envelopes().forEach(each -> drops.drop(each, failure));
+        }
+    }
+}
