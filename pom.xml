@@ -1,10 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.murmuration</groupId>
   <artifactId>murmuration</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Murmuration</name>
   <description>Nodes that find each other and agree, on Akka Typed: gossip membership, phi accrual, Raft.</description>
@@ -12,6 +13,16 @@
   <licenses>
     <license><name>Apache License, Version 2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
+  <url>${release.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+    <url>${release.url}</url>
+    <connection>scm:git:${release.scm}</connection>
+    <developerConnection>scm:git:${release.scm}</developerConnection>
+  </scm>
+  <developers>
+    <developer><name>${release.maintainer}</name><email>${release.email}</email></developer>
+  </developers>
 
   <modules>
     <module>tooling/test-report</module>
@@ -47,6 +58,13 @@
   </modules>
 
   <properties>
+    <!-- The version of all modules. A release gives its own, and the four values below: docs/internals/release.md. -->
+    <revision>0.1.0-SNAPSHOT</revision>
+    <release.url/>
+    <release.scm/>
+    <release.maintainer/>
+    <release.email/>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <scala.binary>2.13</scala.binary>
@@ -83,7 +101,7 @@
     <build.folder>target</build.folder>
     <!--
       .ci/run runs `slow`, `faults` (processes under faults), `upgrade` (from an earlier commit) and `consumers` (applications
-      with the installed libraries) too, and one of the turns, but not `long`.
+      with the libraries of a trial release) too, and one of the turns, but not `long`.
     -->
     <excludedGroups>long,slow,upgrade,faults,consumers,turn-0,turn-1,turn-2,turn-3,turn-4</excludedGroups>
     <!-- Tests are short: the first compiler suffices, if it has room for its code. 4 pays with thousands of seeds. -->
@@ -374,6 +392,18 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- An installed POM needs the value of `revision` in place of its name. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId><version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution><id>pom</id><phase>verify</phase><goals><goal>flatten</goal></goals></execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version>
         <dependencies>
           <dependency><groupId>org.codehaus.mojo</groupId><artifactId>extra-enforcer-rules</artifactId><version>1.12.1</version></dependency>
@@ -507,10 +537,54 @@
       </build>
     </profile>
     <profile>
-      <!-- What a public repository wants besides: ./mvnw install -Prelease -->
+      <!-- Reproducible jars with the licence, and Javadoc: ./mvnw install -Prelease -->
       <id>release</id>
+      <activation><property><name>release.folder</name></property></activation>
+      <properties>
+        <!-- The date of all files in jars. Any fixed one serves. -->
+        <project.build.outputTimestamp>1980-02-01T00:00:00Z</project.build.outputTimestamp>
+      </properties>
       <build>
+        <resources>
+          <resource><directory>src/main/resources</directory></resource>
+          <resource>
+            <directory>${maven.multiModuleProjectDirectory}</directory>
+            <includes><include>LICENSE</include><include>NOTICE</include></includes>
+            <targetPath>META-INF</targetPath>
+          </resource>
+        </resources>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id><goals><goal>enforce</goal></goals><inherited>false</inherited>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>session.goals</property><regex>(?!.*\bdeploy\b).*</regex>
+                      <regexMessage>The release has no folder to be written to: give -Drelease.folder=FOLDER.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Maven Central wants a jar of Javadoc from a module without public API too. That one has only this file. -->
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id><phase>package</phase><goals><goal>copy-resources</goal></goals>
+                <configuration>
+                  <resources>
+                    <resource><directory>${maven.multiModuleProjectDirectory}/tooling/javadoc</directory></resource>
+                  </resources>
+                  <outputDirectory>${project.build.directory}/reports/apidocs</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
@@ -521,6 +595,97 @@
             </configuration>
             <executions>
               <execution><id>javadoc</id><phase>verify</phase><goals><goal>jar</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Joins `release` when that has a folder: `deploy` writes there what Maven Central wants, and nowhere else. -->
+      <id>release-folder</id>
+      <activation><property><name>release.folder</name></property></activation>
+      <properties>
+        <build.folder>target/releasing</build.folder>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Every module waits for this one, so a refusal leaves the folder as it was. -->
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id><inherited>false</inherited>
+                <configuration>
+                  <rules combine.self="override">
+                    <requireProperty>
+                      <property>project.version</property><regex>\d[\w.-]*(?&lt;!SNAPSHOT)</regex>
+                      <regexMessage>The release has no version that is not a snapshot: give -Drevision=VERSION.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.url</property><regex>https?://\S+</regex>
+                      <regexMessage>The release has no address of the project's page: give -Drelease.url=https://HOST/PATH.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.scm</property><regex>(?!scm:)\S+:\S+</regex>
+                      <regexMessage>The release has no address of the Git repository: give -Drelease.scm=ADDRESS, as for git clone.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.maintainer</property><regex>.*\S.*</regex>
+                      <regexMessage>The release has no maintainer: give -Drelease.maintainer=NAME.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.email</property><regex>\S+@\S+</regex>
+                      <regexMessage>The release has no email address of its maintainer: give -Drelease.email=ADDRESS.</regexMessage>
+                    </requireProperty>
+                    <requireFilesExist>
+                      <files><file>${release.key}</file></files>
+                      <message>The release has no key to sign with: give -Drelease.key=FILE, the absolute path of an exported secret key of OpenPGP.</message>
+                    </requireFilesExist>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- A published POM stands alone: it has no parent, no build and no dependencies of tests. -->
+            <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId>
+            <configuration combine.self="override">
+              <flattenMode>ossrh</flattenMode>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+            <executions>
+              <execution><id>sbom</id><phase>verify</phase><goals><goal>makeBom</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Signs in Java, without the program gpg. The passphrase is in the variable MAVEN_GPG_PASSPHRASE. -->
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-gpg-plugin</artifactId><version>3.2.8</version>
+            <configuration>
+              <signer>bc</signer>
+              <keyFilePath>${release.key}</keyFilePath>
+              <useAgent>false</useAgent>
+              <bestPractices>true</bestPractices>
+            </configuration>
+            <executions>
+              <execution><id>sign</id><phase>verify</phase><goals><goal>sign</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId>
+            <configuration>
+              <altReleaseDeploymentRepository>folder::file:${release.folder}</altReleaseDeploymentRepository>
+            </configuration>
+            <executions>
+              <!-- No published POM names this one. -->
+              <execution><id>default-deploy</id><inherited>false</inherited><configuration><skip>true</skip></configuration></execution>
             </executions>
           </plugin>
         </plugins>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.murmuration</groupId>
     <artifactId>murmuration</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>murmuration-gossip</artifactId>
   <name>Murmuration :: Gossip</name>

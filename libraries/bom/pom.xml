@@ -2,17 +2,16 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Without a parent: who imports this would get the parent's versions of other libraries, too. -->
-  <groupId>io.murmuration</groupId>
+  <parent>
+    <groupId>io.murmuration</groupId>
+    <artifactId>murmuration</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
   <artifactId>murmuration-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Murmuration :: BOM</name>
   <description>The versions of Murmuration's libraries, and of nothing else.</description>
-
-  <licenses>
-    <license><name>Apache License, Version 2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
-  </licenses>
 
   <dependencyManagement>
     <dependencies>
@@ -42,12 +41,21 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Commands such as spotless:apply look for their plugin in each module. -->
   <build>
-    <pluginManagement>
-      <plugins>
-        <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version></plugin>
-      </plugins>
-    </pluginManagement>
+    <plugins>
+      <plugin>
+        <!-- Installed without its parent: who imports this would get the parent's versions of other libraries, too. -->
+        <groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId>
+        <configuration combine.self="override">
+          <flattenMode>ossrh</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <pomElements>
+            <dependencyManagement>interpolate</dependencyManagement>
+            <dependencies>remove</dependencies>
+          </pomElements>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -7,7 +7,7 @@
   <version>1.0</version>
   <packaging>pom</packaging>
   <name>Consumers</name>
-  <description>Applications that use the installed libraries. No part of the normal build: ConsumersTest runs them.</description>
+  <description>Applications that use the installed libraries, or those of a release. No part of the normal build: ConsumersTest runs them.</description>
 
   <modules>
     <module>plain</module>
@@ -18,6 +18,7 @@
     <module>spring-cloud</module>
     <module>spring-cloud-3</module>
     <module>agent</module>
+    <module>kotlin</module>
   </modules>
 
   <!-- No dependencyManagement here: Maven has to choose the versions as it does for any application. -->
@@ -38,6 +39,7 @@
     </resources>
     <pluginManagement>
       <plugins>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin>
@@ -56,4 +58,18 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- -Dmurmuration.repository=file:FOLDER -Dmurmuration.version=VERSION takes the libraries from a release. -->
+      <id>from-release</id>
+      <activation><property><name>murmuration.repository</name></property></activation>
+      <repositories>
+        <repository>
+          <id>murmuration</id><url>${murmuration.repository}</url>
+          <releases><checksumPolicy>fail</checksumPolicy></releases>
+        </repository>
+      </repositories>
+    </profile>
+  </profiles>
 </project>

@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The BOM has no parent, so it repeats what the others inherit. */
+/** The BOM repeats the list of the libraries. */
 class BomTest {
 
     /** Modules that are programs. */
@@ -28,13 +28,6 @@ class BomTest {
     private final String project = read("pom.xml");
 
     @Test
-    void itHasTheVersionOfTheProject() {
-        String version = "<version>([^<]+)</version>\n  <packaging>pom";
-
-        assertThat(found(version, bom)).hasSize(1).isEqualTo(found(version, project));
-    }
-
-    @Test
     void itListsAllLibrariesAndNothingOfOthers() {
         List<String> libraries = found("<module>([^<]+)</module>", project).stream()
                 .filter(module -> !PROGRAMS.contains(module))
@@ -44,7 +37,7 @@ class BomTest {
 
         assertThat(found("<dependency><groupId>io\\.murmuration</groupId><artifactId>([^<]+)<", bom))
                 .isEqualTo(libraries);
-        assertThat(found("<(dependency|parent)>", bom)).hasSameSizeAs(libraries);
+        assertThat(found("<(dependency)>", bom)).hasSameSizeAs(libraries);
     }
 
     private static List<String> found(String pattern, String text) {

@@ -17,6 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Installs the libraries in a Maven repository of their own, and builds and runs the applications
- * in {@code tooling/consumers} with them.
+ * Builds a release into a folder and checks it, then builds and runs the applications in {@code
+ * tooling/consumers} with it.
  */
 @Tag("turn-3")
 @Tag("process")
@@ -41,22 +43,79 @@ class ConsumersTest {
     private static final Path CONSUMERS = TOP.resolve("tooling/consumers");
     private static final String SPRING_BOOT =
             CONSUMERS.resolve("spring-boot/target/app.jar").toString();
-    private static final Path INSTALLED = TOP.resolve("tooling/lab/target/installed");
+
+    private static TrialRelease release;
 
     @BeforeAll
-    static void build() throws IOException, InterruptedException {
-        maven("install", "-Dquick", "-Dbuild.folder=target/installing", "-pl", "!tooling/lab,!tooling/benchmarks");
-        maven("package", "-DskipTests", "-f", CONSUMERS.resolve("pom.xml").toString());
+    static void build(@TempDir Path temporary) throws Exception {
+        Maven.forgetLibraries();
+        release = TrialRelease.build(temporary, "-pl", "!tooling/lab,!tooling/benchmarks");
+        maven(
+                "clean",
+                "package",
+                "-DskipTests",
+                "-f",
+                CONSUMERS.resolve("pom.xml").toString());
     }
 
-    /** Writes to the repository of this test, and reads that of the user too: fewer downloads. */
     private static void maven(String... arguments) throws IOException, InterruptedException {
-        String users = System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
-        List<String> command = new ArrayList<>(List.of("sh", "./mvnw", "-q", "-B", "-ntp"));
-        command.add("-Dmaven.repo.local=" + INSTALLED);
-        command.add("-Dmaven.repo.local.tail=" + users);
-        command.addAll(List.of(arguments));
-        Programs.run(TOP, command, "the build failed");
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.add("-Dmurmuration.repository=" + release.folder().toUri());
+        all.add("-Dmurmuration.version=" + TrialRelease.VERSION);
+        Maven.run(all);
+    }
+
+    @Test
+    void theReleaseHasTheLibrariesAndTheCommandLineAndNothingElse() throws IOException {
+        String bom = Files.readString(TOP.resolve("libraries/bom/pom.xml"));
+        // The agent needs the sample for its command `chat`.
+        List<String> wanted = new ArrayList<>(List.of("murmuration-agent", "murmuration-sample-app"));
+        Pattern.compile("<artifactId>(murmuration-[^<]+)<")
+                .matcher(bom)
+                .results()
+                .forEach(name -> wanted.add(name.group(1)));
+
+        assertThat(release.artifacts()).containsExactlyInAnyOrderElementsOf(wanted);
+    }
+
+    @Test
+    void theReleaseHasWhatMavenCentralAsksFor() throws Exception {
+        for (String artifact : release.artifacts()) {
+            CentralRequirements.assertFiles(release, artifact);
+            CentralRequirements.assertPom(release, artifact);
+        }
+    }
+
+    @Test
+    void theReleaseDocumentsTheApiAndListsWhatAShadedJarContains() throws IOException {
+        try (ZipFile javadoc = new ZipFile(
+                release.file("murmuration-consensus-actors", "-javadoc.jar").toFile())) {
+            assertThat(javadoc.getEntry("io/murmuration/consensus/Coordination.html"))
+                    .isNotNull();
+        }
+        assertThat(release.file("murmuration-etcd", "-cyclonedx.json"))
+                .content()
+                .contains("pkg:maven/io.netty/netty-codec-http2@", "pkg:maven/com.google.protobuf/protobuf-java@")
+                .doesNotContain("pkg:maven/org.assertj/");
+    }
+
+    @Test
+    void aSecondReleaseOfAShadedLibraryAndWhatItNeedsHasTheSameBytes(@TempDir Path temporary) throws Exception {
+        // Javadoc would take most of the time.
+        TrialRelease again = TrialRelease.build(temporary, "-pl", "libraries/etcd", "-am", "-Dmaven.javadoc.skip");
+
+        assertThat(again.artifacts()).contains("murmuration-etcd", "murmuration-consensus-actors");
+        for (String artifact : again.artifacts()) {
+            for (Path file : again.files(artifact)) {
+                Path first = release.folder().resolve(again.folder().relativize(file));
+                assertThat(Files.mismatch(first, file)).as("%s", first).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    void anApplicationInKotlinStartsANodeAndUsesIt() throws Exception {
+        assertOk(java("-cp", classPath("kotlin"), "com.example.MainKt"));
     }
 
     @ParameterizedTest

@@ -146,7 +146,7 @@ class DocumentsTest {
                 String name = dependency.group(1);
                 String version = dependency.group(2);
                 String here = name.startsWith("murmuration-")
-                        ? "<artifactId>murmuration</artifactId>\n  <version>" + version + "</version>"
+                        ? "<revision>" + version + "</revision>"
                         : "<" + name.replaceFirst("-.*", "") + ".version>" + version + "<";
                 if (!project.contains(here)) {
                     other.add(documents.name(file) + ": " + name + " " + version);
