@@ -69,6 +69,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <scala.binary>2.13</scala.binary>
     <akka.version>2.8.5</akka.version>
+    <!-- For tooling/pekko/build. -->
+    <pekko.version>1.7.0</pekko.version>
     <scala.version>2.13.18</scala.version>
     <scala-java8-compat.version>1.0.2</scala-java8-compat.version>
     <config.version>1.4.9</config.version>
@@ -430,7 +432,7 @@
                 <banDynamicVersions><ignores><ignore>io.murmuration:*</ignore></ignores></banDynamicVersions>
                 <banCircularDependencies/>
                 <bannedDependencies>
-                  <message>Akka newer than 2.8.5 is not under the Apache licence yet: stay at 2.8.5.</message>
+                  <message>No Akka newer than 2.8.5 is both on Maven Central and under the Apache licence: stay at 2.8.5.</message>
                   <excludes><exclude>com.typesafe.akka:*:(2.8.5,)</exclude></excludes>
                 </bannedDependencies>
                 <bannedDependencies>
@@ -686,6 +688,30 @@
             <executions>
               <!-- No published POM names this one. -->
               <execution><id>default-deploy</id><inherited>false</inherited><configuration><skip>true</skip></configuration></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The copy that tooling/pekko/build makes. Format and compiler checks apply to the sources that it is made from. -->
+      <id>pekko</id>
+      <activation><property><name>pekko</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><id>format</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
+              <proc>none</proc>
+            </configuration>
+            <executions>
+              <execution><id>default-testCompile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
             </executions>
           </plugin>
         </plugins>

@@ -1,6 +1,7 @@
 package io.murmuration.membership;
 
 import akka.annotation.InternalApi;
+import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.URL;
@@ -53,7 +54,7 @@ public final class AkkaManifests extends ClassLoader {
             return all;
         }
         return Collections.enumeration(Collections.list(all).stream()
-                .filter(each -> each.getPath().contains("akka"))
+                .filter(each -> each.getPath().contains(Variant.NAME))
                 .toList());
     }
 

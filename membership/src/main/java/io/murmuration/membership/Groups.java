@@ -74,8 +74,8 @@ public final class Groups {
      * Adds {@code ref} to the group of {@code key}. This also works before this node has joined.
      * Does nothing if {@code ref} is already in the group.
      *
-     * @throws IllegalArgumentException if {@code ref} is an actor of another node or a router of this
-     *     group, or its path takes more than {@value Rumour.GroupEntry#MAX_REF_BYTES} bytes
+     * @throws IllegalArgumentException if {@code ref} is an actor of another node or a router of
+     *     this group, or its path takes more than {@value Rumour.GroupEntry#MAX_REF_BYTES} bytes
      * @throws IllegalStateException if this actor system has no remoting, so that other nodes
      *     cannot reach the actor
      */
@@ -125,11 +125,15 @@ public final class Groups {
         actor.tell(new GroupsActor.Unfollow(key, subscriber));
     }
 
-    /** Returns the actors that are in the group, as this node knows it now. */
+    /**
+     * Returns the actors that are in the group, as this node knows it now. In a cluster of nodes on
+     * Akka and on Pekko, listings have only the actors of this node's kind. The result fails with
+     * {@link IllegalStateException} if all actors of the group are of the other kind.
+     */
     public <T> CompletionStage<List<ActorRef<T>>> find(Key<T> key) {
         checkType(key);
         published.usedBy("a group");
-        return AskPattern.<GroupsActor.Command, GroupListing.Snapshot<T>>ask(
+        return AskPattern.<GroupsActor.Command, GroupListing.Snapshot<T>>askWithStatus(
                         actor, replyTo -> new GroupsActor.Find<>(key, replyTo), ASK_TIMEOUT, system.scheduler())
                 .thenApply(snapshot ->
                         snapshot.entries().stream().map(GroupListing.Entry::ref).toList());

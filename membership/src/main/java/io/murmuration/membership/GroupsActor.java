@@ -8,6 +8,8 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
+import akka.pattern.StatusReply;
+import io.murmuration.membership.internal.variant.Variant;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.swim.Rumour;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -39,7 +42,7 @@ final class GroupsActor extends AbstractBehavior<GroupsActor.Command> {
     record Unfollow(Groups.Key<?> key, ActorRef<?> subscriber) implements Command {}
 
     /** Returns the listing. */
-    record Find<T>(Groups.Key<T> key, ActorRef<GroupListing.Snapshot<T>> replyTo) implements Command {}
+    record Find<T>(Groups.Key<T> key, ActorRef<StatusReply<GroupListing.Snapshot<T>>> replyTo) implements Command {}
 
     /** An entry was added or removed on some node. */
     record Changed(Rumour.GroupEntry entry, boolean present) implements Command {}
@@ -59,6 +62,10 @@ final class GroupsActor extends AbstractBehavior<GroupsActor.Command> {
 
     private static final class Group {
         final TreeMap<Place, ActorRef<Object>> entries = new TreeMap<>();
+
+        /** Entries that are not listed, because this node cannot send to them, with the reason. */
+        final TreeMap<Place, String> foreign = new TreeMap<>();
+
         final Map<ActorRef<?>, Follow<?>> followers = new LinkedHashMap<>();
         long version;
     }
@@ -154,16 +161,39 @@ final class GroupsActor extends AbstractBehavior<GroupsActor.Command> {
 
     private <T> void answer(Find<T> find) {
         Group group = groups.getOrDefault(find.key().id(), new Group());
-        find.replyTo().tell(snapshot(find.key(), group));
+        if (group.entries.isEmpty() && !group.foreign.isEmpty()) {
+            String problem = "group '" + find.key().id() + "' has no actor that this node can reach: ";
+            find.replyTo()
+                    .tell(StatusReply.error(new IllegalStateException(
+                            problem + group.foreign.firstEntry().getValue())));
+        } else {
+            find.replyTo().tell(StatusReply.success(snapshot(find.key(), group)));
+        }
     }
 
     private Behavior<Command> onChanged(Changed changed) {
         Rumour.GroupEntry entry = changed.entry();
         Group group = groups.computeIfAbsent(entry.key(), id -> new Group());
         Place place = new Place(entry.owner(), entry.number());
+        Optional<String> mismatch = Variant.mismatch(getContext().getSystem(), entry.ref());
+        if (mismatch.isEmpty()) {
+            list(group, place, changed);
+        } else if (!changed.present()) {
+            group.foreign.remove(place);
+        } else if (group.foreign.put(place, mismatch.get()) == null && group.foreign.size() == 1) {
+            getContext()
+                    .getLog()
+                    .warn("actors are left out of a group: group={} reason={}", entry.key(), mismatch.get());
+        }
+        forgetUnused(entry.key(), group);
+        return this;
+    }
+
+    private void list(Group group, Place place, Changed changed) {
         // An entry goes with the reference that it came with, also if its actor has stopped.
         ActorRef<Object> listed = changed.present() ? null : group.entries.get(place);
-        ActorRef<Object> ref = listed == null ? resolver.resolveActorRef(entry.ref()) : listed;
+        ActorRef<Object> ref =
+                listed == null ? resolver.resolveActorRef(changed.entry().ref()) : listed;
         boolean isNew = changed.present() ? group.entries.put(place, ref) == null : group.entries.remove(place) != null;
         if (isNew) {
             group.version++;
@@ -171,8 +201,6 @@ final class GroupsActor extends AbstractBehavior<GroupsActor.Command> {
                 tellChange(follower, group.version, place, ref, changed.present());
             }
         }
-        forgetUnused(entry.key(), group);
-        return this;
     }
 
     private static <T> void tellChange(
@@ -200,7 +228,7 @@ final class GroupsActor extends AbstractBehavior<GroupsActor.Command> {
     }
 
     private void forgetUnused(String id, Group group) {
-        if (group.entries.isEmpty() && group.followers.isEmpty()) {
+        if (group.entries.isEmpty() && group.foreign.isEmpty() && group.followers.isEmpty()) {
             groups.remove(id);
         }
     }

@@ -12,6 +12,7 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.pattern.StatusReply;
 import io.murmuration.membership.discovery.ContactPoints;
+import io.murmuration.membership.internal.variant.Variant;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Binding;
 import io.murmuration.membership.member.Member;
@@ -252,8 +253,15 @@ public final class Membership implements Extension {
      *
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
      * revoked then. Watching the same actor again replaces the notice.
+     *
+     * @throws IllegalArgumentException if one of the two nodes runs on Akka, and the other on Pekko
      */
     public <T> void watch(ActorRef<?> subject, ActorRef<T> watcher, T notice) {
+        if (subject.path().address().hasGlobalScope()) {
+            Variant.mismatch(system, subject.path().toString()).ifPresent(reason -> {
+                throw new IllegalArgumentException(reason);
+            });
+        }
         node.watch().tell(new WatchActor.Watch<>(subject, watcher, notice));
     }
 

@@ -747,6 +747,10 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         @Override
         public void note(Note note) {
             log.note(note, nowNanos);
+            if (note instanceof Note.SeedsSilent
+                    && settings.network().transport() == MembershipSettings.Transport.ARTERY) {
+                log.seedsMayBeOfOtherVariant();
+            }
         }
     }
 }

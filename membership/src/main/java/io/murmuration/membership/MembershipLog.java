@@ -99,6 +99,12 @@ final class MembershipLog {
         }
     }
 
+    /** Artery drops what the other variant sends, so that no packet could tell this reason. */
+    void seedsMayBeOfOtherVariant() {
+        log.warn("with murmuration.membership.transport = artery, nodes on Akka and on Pekko cannot exchange"
+                + " messages: if the seeds are of the other kind, use the transport udp on all nodes");
+    }
+
     void note(Note note, long nowNanos) {
         if (note instanceof Note.SeedsSilent silent) {
             log.warn(

@@ -33,8 +33,8 @@ public final class SettingsReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReader.class);
 
-    private static final SortedSet<String> BLOCKS =
-            keys("membership", "security", "record", "consensus", "config", "services", "management", "akka-lease");
+    private static final SortedSet<String> BLOCKS = keys(
+            "membership", "security", "record", "consensus", "config", "services", "management", "lease", "akka-lease");
     private static final SortedSet<String> PLAIN = keys("host", "insecure");
     private static final int MISSPELT = 2;
 
@@ -76,7 +76,11 @@ public final class SettingsReader {
         for (String name : application.getConfig("murmuration").root().keySet()) {
             String known = nearest(name, BLOCKS);
             if (!used.contains(name) && known.equals(name)) {
-                LOG.warn("settings without effect: key=murmuration.{} missing=the library murmuration-{}", name, name);
+                String library = name.equals("lease") ? "akka-lease" : name;
+                LOG.warn(
+                        "settings without effect: key=murmuration.{} missing=the library murmuration-{}",
+                        name,
+                        library);
             } else if (!used.contains(name) && distance(name, known) <= MISSPELT) {
                 LOG.warn("settings without effect: key=murmuration.{} advice=write murmuration.{}", name, known);
             } else if (!used.contains(name)) {

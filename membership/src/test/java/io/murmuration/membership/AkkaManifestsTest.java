@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.ActorSystem;
 import akka.util.ManifestInfo;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLConnection;
@@ -43,7 +44,7 @@ class AkkaManifestsTest {
     void akkaReadsItsOwnManifestsOnly() throws Exception {
         ActorSystem system = ActorSystem.create("versions", ConfigFactory.load(), AkkaManifests.over(application));
         try {
-            assertThat(ManifestInfo.get(system).versions().contains("akka-actor"))
+            assertThat(ManifestInfo.get(system).versions().contains(Variant.NAME + "-actor"))
                     .isTrue();
             assertThat(opened).hasValue(0);
         } finally {

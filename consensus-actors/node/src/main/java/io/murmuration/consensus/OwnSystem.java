@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ final class OwnSystem {
 
     /** Returns these settings over the recommended ones of Akka, and the defaults. */
     static Config complete(Config settings) {
+        Variant.requireOne(OwnSystem.class.getClassLoader());
         try {
             if (!DEFAULT_KEYS.stream().allMatch(ConfigFactory.defaultReference()::hasPath)) {
                 throw new IllegalArgumentException("the defaults of Akka or Murmuration are missing: a shaded jar must"

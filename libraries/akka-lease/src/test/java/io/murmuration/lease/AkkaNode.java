@@ -10,9 +10,8 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.remote.RemoteActorRefProvider;
-import akka.remote.testkit.Blackhole;
-import akka.remote.testkit.Direction;
-import akka.remote.testkit.SetThrottle;
+import akka.remote.artery.ArteryTransport;
+import akka.remote.artery.SharedTestState;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Coordination;
@@ -26,6 +25,7 @@ import io.murmuration.membership.member.Address;
 import io.murmuration.membership.transport.InMemoryTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -146,9 +146,20 @@ final class AkkaNode implements AutoCloseable {
 
     private void blackhole(AkkaNode other) {
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-        ((RemoteActorRefProvider) classic.provider())
-                .transport()
-                .managementCommand(new SetThrottle(other.akka(), Direction.bothDirection(), Blackhole.getInstance()));
+        Object transport = ((RemoteActorRefProvider) classic.provider()).transport();
+        // The public commands for this differ between Akka and Pekko, and the state behind them
+        // does not.
+        try {
+            Method state = ArteryTransport.class.getDeclaredMethod("testState");
+            Method add = SharedTestState.class.getDeclaredMethod(
+                    "addBlackhole", akka.actor.Address.class, akka.actor.Address.class);
+            state.setAccessible(true);
+            add.setAccessible(true);
+            add.invoke(state.invoke(transport), akka(), other.akka());
+            add.invoke(state.invoke(transport), other.akka(), akka());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Artery keeps its state for tests in another way", e);
+        }
     }
 
     /** Drops Murmuration's messages between two nodes. */

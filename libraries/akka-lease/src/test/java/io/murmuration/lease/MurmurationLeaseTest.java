@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class MurmurationLeaseTest {
 
     private static Lease lease(Node node) {
-        return lease(node, "murmuration.akka-lease");
+        return lease(node, "murmuration.lease");
     }
 
     private static Lease lease(Node node, String settings) {

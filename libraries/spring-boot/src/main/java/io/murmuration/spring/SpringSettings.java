@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.murmuration.membership.SettingsReader;
+import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class SpringSettings {
     static final String AWAIT_IMPORT = "await-import";
     static final String USUAL_AWAIT_IMPORT = "10s";
 
-    private static final String AKKA = "akka";
+    private static final String AKKA = Variant.NAME;
 
     /** Blocks of Akka whose keys are names of classes. */
     private static final Set<String> BY_CLASS = Set.of("serialization-bindings", "serialization-identifiers");

@@ -57,7 +57,7 @@ final class ArteryTransportActor extends AbstractBehavior<TransportCommand> {
         this.resolver = resolver;
         this.self = new Address(self.address().host().get().replaceAll("[\\[\\]]", ""), (int)
                 self.address().port().get());
-        this.system = self.address().system();
+        this.system = self.address().protocol() + "://" + self.address().system();
         this.path = self.toStringWithoutAddress();
         this.nanoClock = nanoClock;
         this.owner = owner;
@@ -89,7 +89,7 @@ final class ArteryTransportActor extends AbstractBehavior<TransportCommand> {
     }
 
     private ActorRef<TransportCommand> resolve(Address peer) {
-        return resolver.resolveActorRef("akka://" + system + "@" + peer + path);
+        return resolver.resolveActorRef(system + "@" + peer + path);
     }
 
     private Behavior<TransportCommand> onPacket(ArteryPacket packet) {

@@ -37,7 +37,7 @@ final class SamplePackets {
 
     static Attributes attributes() {
         Map<String, String> endpoints = new TreeMap<>();
-        endpoints.put("akka", "akka://demo@127.0.0.1:25520");
+        endpoints.put("akka", "akka://demo@127.0.0.1:25520"); // The same bytes on Pekko.
         endpoints.put("http", "127.0.0.1:7180");
         Tags tags = Tags.none().with("role", "billing").with("größe", "schön 🐦");
         return new Attributes(2, new Address("127.0.0.1", 7100), endpoints, tags, 1, 1);
@@ -49,7 +49,8 @@ final class SamplePackets {
         updates.add(new Rumour.MemberClaim(new MemberRecord(ALPHA, 3, MemberState.ALIVE, attributes()), null, 0));
         updates.add(new Rumour.MemberClaim(new MemberRecord(BETA, 0, MemberState.DEAD, null), evidence, 250));
         updates.add(new Rumour.MemberClaim(new MemberRecord(BETA, 0, MemberState.LEFT, null), null, 0));
-        updates.add(new Rumour.GroupEntry(ALPHA, 1, "rooms", "akka://demo@127.0.0.1:25520/user/room#17", false));
+        String room = "akka://demo@127.0.0.1:25520/user/room#17"; // The same bytes on Pekko.
+        updates.add(new Rumour.GroupEntry(ALPHA, 1, "rooms", room, false));
         updates.add(new Rumour.GroupEntry(ALPHA, 1, "rooms", "x", false).ended());
         return List.copyOf(updates);
     }

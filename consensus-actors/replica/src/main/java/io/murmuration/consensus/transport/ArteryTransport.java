@@ -13,11 +13,13 @@ import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.consensus.wire.PacketCodec;
+import io.murmuration.membership.internal.variant.Variant;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -51,6 +53,7 @@ public final class ArteryTransport implements Transport {
     /** Handshake and timeouts. */
     private record Terms(Handshake handshake, Patience patience) {}
 
+    private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
     private final ActorRef<ArteryMessage> actor;
     private final Executor owner;
@@ -67,8 +70,9 @@ public final class ArteryTransport implements Transport {
     private boolean open = true;
 
     private ArteryTransport(
-            ActorRefResolver resolver, ActorRef<ArteryMessage> actor, Terms terms, Executor owner, Receiver receiver) {
-        this.resolver = resolver;
+            ActorSystem<?> system, ActorRef<ArteryMessage> actor, Terms terms, Executor owner, Receiver receiver) {
+        this.system = system;
+        resolver = ActorRefResolver.get(system);
         this.actor = actor;
         handshake = terms.handshake();
         patience = terms.patience();
@@ -104,8 +108,7 @@ public final class ArteryTransport implements Transport {
         CompletableFuture<ArteryTransport> ready = new CompletableFuture<>();
         ActorRef<ArteryMessage> actor =
                 system.systemActorOf(behavior(ready, patience), NAME + NUMBERS.incrementAndGet(), Props.empty());
-        ArteryTransport transport = new ArteryTransport(
-                ActorRefResolver.get(system), actor, new Terms(handshake, patience), owner, receiver);
+        ArteryTransport transport = new ArteryTransport(system, actor, new Terms(handshake, patience), owner, receiver);
         ready.complete(transport);
         return transport;
     }
@@ -191,6 +194,11 @@ public final class ArteryTransport implements Transport {
         ArteryPeer known = peers.use(to);
         if (known != null) {
             return known;
+        }
+        Optional<String> mismatch = Variant.mismatch(system, to);
+        if (mismatch.isPresent()) {
+            owner.execute(() -> receiver.unreachable(to, false, mismatch.get()));
+            return null;
         }
         try {
             ArteryPeer fresh = new ArteryPeer(to, resolver.resolveActorRef(to));

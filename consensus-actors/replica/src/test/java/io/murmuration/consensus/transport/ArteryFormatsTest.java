@@ -9,14 +9,15 @@ import org.junit.jupiter.api.TestFactory;
 /** The messages between nodes over Artery, byte by byte: identifier, manifest, frame. */
 class ArteryFormatsTest {
 
+    private static final String SENDER = "akka://shop@127.0.0.1:25520"; // The same bytes on Pekko.
+
     private final ArteryFrameSerializer serializer = new ArteryFrameSerializer();
 
     @TestFactory
     Stream<DynamicTest> framesAreAsReleasedNodesSendThem() {
         FormatList list = FormatList.exchanged("artery");
         for (ArteryFrame.Kind kind : ArteryFrame.Kind.values()) {
-            ArteryFrame frame = new ArteryFrame(
-                    kind, "akka://shop@127.0.0.1:25520", 1, 2, 3, "shop", 0xc1, 4, 5, 6, 20, new byte[] {7, 8});
+            ArteryFrame frame = new ArteryFrame(kind, SENDER, 1, 2, 3, "shop", 0xc1, 4, 5, 6, 20, new byte[] {7, 8});
             list.format(kind.toString(), frame, this::write, this::read);
         }
         return list.tests();

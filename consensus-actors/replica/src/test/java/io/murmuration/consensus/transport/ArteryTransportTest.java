@@ -9,6 +9,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.transport.SocketSettings.Patience;
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +85,15 @@ class ArteryTransportTest {
         here.run(transport -> transport.send("127.0.0.1:4711", command(1, 1)));
 
         assertThat(here.nextTrouble()).contains("127.0.0.1:4711");
+    }
+
+    @Test
+    void anEndpointOfTheOtherVariantIsReportedWithThatReason() throws InterruptedException {
+        String other = there.endpoint.replaceFirst("[a-z]+", Variant.NAME.equals("akka") ? "pekko" : "akka");
+
+        here.run(transport -> transport.send(other, command(1, 1)));
+
+        assertThat(here.nextTrouble()).contains("on Akka and on Pekko cannot exchange messages", other);
     }
 
     @Test

@@ -69,7 +69,7 @@ final class SpringBootNodes implements AutoCloseable {
                 "memory"));
     }
 
-    private static List<Integer> freePorts(int count) throws IOException {
+    static List<Integer> freePorts(int count) throws IOException {
         List<DatagramSocket> taken = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             taken.add(new DatagramSocket(0, InetAddress.getLoopbackAddress()));

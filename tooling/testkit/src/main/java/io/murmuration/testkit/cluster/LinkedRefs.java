@@ -8,6 +8,7 @@ import akka.actor.Address;
 import akka.actor.DynamicAccess;
 import akka.actor.LocalActorRefProvider;
 import akka.event.EventStream;
+import io.murmuration.membership.internal.variant.Variant;
 import scala.Option;
 
 /**
@@ -28,7 +29,7 @@ public final class LinkedRefs extends LocalActorRefProvider {
 
     private static Address addressOf(int node) {
         io.murmuration.membership.member.Address at = Links.address(node);
-        return new Address("akka", Cluster.NAME, at.host(), at.port());
+        return new Address(Variant.NAME, Cluster.NAME, at.host(), at.port());
     }
 
     @Override

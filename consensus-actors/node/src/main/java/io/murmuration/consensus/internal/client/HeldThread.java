@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.client;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,7 @@ final class HeldThread implements Runnable {
             "jdk.",
             "sun.",
             "com.sun.",
-            "akka.",
+            Variant.PACKAGE + ".",
             "scala.",
             "io.murmuration.",
             "org.slf4j.",
