@@ -28,15 +28,19 @@ public final class EntityRef<M> {
         return id;
     }
 
-    /** Sends a message. If it is dropped, the node that drops it reports {@link WorkerEvent.Dropped}. */
+    /**
+     * Sends a message. If it is dropped, the node that drops it reports {@link
+     * WorkerEvent.Dropped}.
+     */
     public void tell(M message) {
         sender.tell(slot, id, message);
     }
 
     /**
-     * Sends a message, and returns the reply. It fails at once with {@link CoordinationException} if the message is
-     * dropped, or if the entity throws while it handles the message. It fails with {@link TimeoutException} if no
-     * reply comes, as after a crash of the entity's node: the message may have been handled then, or may still be.
+     * Sends a message, and returns the reply. It fails at once with {@link CoordinationException}
+     * if the message is dropped, or if the entity throws while it handles the message. It fails
+     * with {@link TimeoutException} if no reply comes, as after a crash of the entity's node: the
+     * message may have been handled then, or may still be.
      *
      * @param message creates the message from the address for the reply
      */

@@ -11,9 +11,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Describes actors of which each id has one, such as a cart for each customer. See {@link Coordination#entities}.
- * The ids are spread over slots, which move between nodes as those of a {@link ShardedWorker} do. An entity
- * handles no message after the session of its node may have expired. Immutable and thread-safe.
+ * Describes actors of which each id has one, such as a cart for each customer. See {@link
+ * Coordination#entities}. The ids are spread over slots, which move between nodes as those of a
+ * {@link ShardedWorker} do. An entity handles no message after the session of its node may have
+ * expired. Immutable and thread-safe.
  *
  * @param <M> their messages, which Akka must be able to serialize
  */
@@ -42,7 +43,8 @@ public final class EntityType<M> {
      *
      * @param name the same on all nodes, 1 to 200 bytes. No worker may have it
      * @param type of the messages, the same on all nodes
-     * @param slots 1 to 4,096, the same on all nodes. Take some ten for each node that the cluster may ever have
+     * @param slots 1 to 4,096, the same on all nodes. Take some ten for each node that the cluster
+     *     may ever have
      * @param behavior creates the behavior of an entity, in that entity's actor
      */
     public static <M> EntityType<M> of(
@@ -56,7 +58,8 @@ public final class EntityType<M> {
     }
 
     /**
-     * Stops an entity that has got no message through an {@link EntityRef} for this long, at most 100 days. The default is two minutes.
+     * Stops an entity that has got no message through an {@link EntityRef} for this long, at most
+     * 100 days. The default is two minutes.
      */
     public EntityType<M> withIdleTimeout(Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
@@ -66,8 +69,9 @@ public final class EntityType<M> {
     }
 
     /**
-     * Sets how many entities a node keeps; the default is 100,000. Beyond that, it stops those that have been idle for the longest time. An entity with
-     * waiting messages is not stopped for this reason.
+     * Sets how many entities a node keeps; the default is 100,000. Beyond that, it stops those that
+     * have been idle for the longest time. An entity with waiting messages is not stopped for this
+     * reason.
      */
     public EntityType<M> withMaxActive(int entities) {
         if (entities < 1) {
@@ -77,7 +81,8 @@ public final class EntityType<M> {
     }
 
     /**
-     * Sets how many messages may wait on a node; the default is 100,000. One id may take half of that.
+     * Sets how many messages may wait on a node; the default is 100,000. One id may take half of
+     * that.
      */
     public EntityType<M> withBuffer(int messages) {
         if (messages < 1) {
@@ -87,9 +92,11 @@ public final class EntityType<M> {
     }
 
     /**
-     * Stops entities with a message, so that they can finish work of their own. Without one, an entity is stopped between two messages.
+     * Stops entities with a message, so that they can finish work of their own. Without one, an
+     * entity is stopped between two messages.
      *
-     * @param deadline after which an entity is stopped all the same. A slot that moves has this time for all its entities and their messages; the default is 3 s
+     * @param deadline after which an entity is stopped all the same. A slot that moves has this
+     *     time for all its entities and their messages; the default is 3 s
      */
     public EntityType<M> withStopMessage(M message, Duration deadline) {
         return with(settings.withStopMessage(message, deadline));

@@ -13,7 +13,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Three regions with their entities, a store that grants slots, and links. Each of them is a queue of steps, and the seed chooses the queue that takes the next step. So messages arrive at every step of a stop and of a move.
+ * Three regions with their entities, a store that grants slots, and links. Each of them is a queue
+ * of steps, and the seed chooses the queue that takes the next step. So messages arrive at every
+ * step of a stop and of a move.
  */
 final class RegionSimulation {
 
@@ -43,7 +45,10 @@ final class RegionSimulation {
     private long now = Long.MAX_VALUE - 4 * TICK;
     private boolean losing;
 
-    /** @param faults whether slots are halted, links lose batches, and buffers are small. Else order is checked */
+    /**
+     * @param faults whether slots are halted, links lose batches, and buffers are small. Else order
+     * is checked
+     */
     RegionSimulation(long seed, boolean faults) {
         random = new SplittableRandom(seed);
         this.faults = faults;
@@ -119,7 +124,9 @@ final class RegionSimulation {
         return true;
     }
 
-    /** Each node learns of it at its own time. The holder may withdraw before it starts the slot. */
+    /**
+     * Each node learns of it at its own time. The holder may withdraw before it starts the slot.
+     */
     private void grant(int slot) {
         long token = ++revision;
         Node holder = nodes.get(random.nextInt(NODES));

@@ -23,6 +23,22 @@ class SlotPlannerTest {
     }
 
     @Test
+    void severalSlotsMoveAtOnceAndTheNextWhenOneHasArrived() {
+        long[] members = {1, 2};
+        long[] holders = new long[16];
+        Arrays.fill(holders, 1);
+        SlotPlanner planner = new SlotPlanner(holders, PATIENCE, 3);
+
+        planner.look(members, holders, 0);
+        assertThat(Arrays.stream(planner.plan()).filter(owner -> owner == 2)).hasSize(3);
+        assertThat(planner.look(members, holders, 1)).isFalse();
+
+        holders[Arrays.mismatch(holders, planner.plan())] = 2;
+        planner.look(members, holders, 2);
+        assertThat(Arrays.stream(planner.plan()).filter(owner -> owner == 2)).hasSize(4);
+    }
+
+    @Test
     void freeSlotsAreAssignedAtOnce() {
         SlotPlanner planner = new SlotPlanner(new long[6], PATIENCE, 1);
 

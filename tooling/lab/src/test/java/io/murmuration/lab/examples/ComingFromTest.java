@@ -12,6 +12,8 @@ import io.murmuration.consensus.DoubleBarrier;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.Election;
 import io.murmuration.consensus.ElectionListener;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.IdGenerator;
 import io.murmuration.consensus.Job;
@@ -24,8 +26,6 @@ import io.murmuration.consensus.Locks;
 import io.murmuration.consensus.Queue;
 import io.murmuration.consensus.RateLimiter;
 import io.murmuration.consensus.Session;
-import io.murmuration.consensus.ShardedWorker;
-import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Children;
@@ -467,9 +467,9 @@ class ComingFromTest {
         var billing = SingletonWorker.of("billing", String.class, token -> actor("billing"));
         coordination.singleton(billing).tell("a bill");
         // ClusterSharding.init(entity), entityRefFor(typeKey, id)
-        var room = ShardedWorker.of("rooms", String.class, 64, (slot, token) -> actor("slot " + slot));
-        Shards<String> rooms = coordination.sharded(room);
-        rooms.at("kitchen").tell("hello, kitchen");
+        var room = EntityType.of("room", String.class, 64, entity -> actor(entity.id()));
+        Entities<String> rooms = coordination.entities(room);
+        rooms.entity("kitchen").tell("hello, kitchen");
         // Receptionist.register(key, ref), Receptionist.find(key, replyTo)
         Groups.Key<String> greeters = Groups.Key.of("greeters", String.class);
         membership.groups().join(greeters, greeter);
@@ -483,7 +483,7 @@ class ComingFromTest {
         membership.shared().counter("requests").increment();
         // end::from-akka
 
-        awaitUsed("billing: a bill", "slot " + rooms.slotOf("kitchen") + ": hello, kitchen");
+        awaitUsed("billing: a bill", "kitchen: hello, kitchen");
         assertThat(told).hasSize(3);
         assertThat(await(membership.groups().find(greeters))).containsExactly(greeter);
         assertThat(members.get(0).tags().values()).containsEntry("role", "billing");

@@ -22,9 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands before the behavior of one life of an entity. It stops the entity once this node may no longer lead its slot, opens envelopes, and tells the region which were taken.
+ * Stands before the behavior of one life of an entity. It stops the entity once this node may no
+ * longer lead its slot, opens envelopes, and tells the region which were taken.
  *
- * <p>It catches what the behavior throws: Akka would keep that exception for as long as the region lives, since the region watches with a message of its own.
+ * <p>It catches what the behavior throws: Akka would keep that exception for as long as the region
+ * lives, since the region watches with a message of its own.
  */
 final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext {
 

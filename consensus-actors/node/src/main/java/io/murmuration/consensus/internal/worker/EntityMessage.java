@@ -12,7 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message for an entity, and the {@code ask} that waits for its reply. It is serialized before Akka's remoting gets it, and read by its entity. So a message that cannot be written or read is known, and harms no other.
+ * A message for an entity, and the {@code ask} that waits for its reply. It is serialized before
+ * Akka's remoting gets it, and read by its entity. So a message that cannot be written or read is
+ * known, and harms no other.
  */
 sealed interface EntityMessage {
 

@@ -14,7 +14,9 @@ import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Serializes what regions of entities send. Akka creates it by its name in {@code reference.conf}. */
+/**
+ * Serializes what regions of entities send. Akka creates it by its name in {@code reference.conf}.
+ */
 final class EntitySerializer extends SerializerWithStringManifest {
 
     /** Identifies this serializer on the wire; numbers below 41 are reserved for Akka. */

@@ -45,7 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Region} of one type of entities on this node. The entities are its children. It takes part in the elections of the slots that the {@link ShardCoordinatorActor} gives to it.
+ * Runs the {@link Region} of one type of entities on this node. The entities are its children. It
+ * takes part in the elections of the slots that the {@link ShardCoordinatorActor} gives to it.
  */
 final class RegionActor<M> extends AbstractBehavior<Object>
         implements Region.Effects<EntityMessage, ActorRef<Object>, ActorRef<Object>> {
@@ -70,7 +71,8 @@ final class RegionActor<M> extends AbstractBehavior<Object>
     /**
      * A message for the worker of one slot, or for its proxy.
      *
-     * @param message {@link WorkerActor.Begin}, {@link WorkerActor.Leave}, {@link SingletonProxyActor.Located} or {@link SingletonProxyActor.Stopped}
+     * @param message {@link WorkerActor.Begin}, {@link WorkerActor.Leave}, {@link
+     *     SingletonProxyActor.Located} or {@link SingletonProxyActor.Stopped}
      */
     record ForSlot(int slot, Object message) {}
 
@@ -325,8 +327,8 @@ final class RegionActor<M> extends AbstractBehavior<Object>
                     case NOT_STARTED ->
                         Failure.dropped(
                                 Reason.UNAVAILABLE,
-                                "the entity has stopped or failed before its first message; a failure is in the log of node "
-                                        + plan.node());
+                                "the entity has stopped or failed before its first message;"
+                                        + " a failure is in the log of node " + plan.node());
                     case GIVEN_UP -> refusal.isEmpty() ? STOPPED : Failure.dropped(Reason.UNSUPPORTED, refusal);
                 });
     }

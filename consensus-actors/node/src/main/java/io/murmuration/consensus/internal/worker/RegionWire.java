@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Packs the messages of one region into batches that fit Akka's frames. Only that actor uses it. */
+/**
+ * Packs the messages of one region into batches that fit Akka's frames. Only that actor uses it.
+ */
 final class RegionWire {
 
     /** For Akka's header, and the path of the sender. */
@@ -96,7 +98,8 @@ final class RegionWire {
                     Failure.dropped(
                             Reason.MALFORMED,
                             "a " + plain.message().getClass().getName()
-                                    + " cannot be serialized for another node; it needs WireMessage, or a serializer of its own: "
+                                    + " cannot be serialized for another node; it needs WireMessage,"
+                                    + " or a serializer of its own: "
                                     + e));
             return null;
         }

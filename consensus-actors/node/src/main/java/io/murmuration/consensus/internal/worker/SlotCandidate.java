@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A candidate for a singleton or a slot, which may leave its election and come back. Only one actor uses it. */
+/**
+ * A candidate for a singleton or a slot, which may leave its election and come back. Only one actor
+ * uses it.
+ */
 final class SlotCandidate {
 
     private final Supplier<LeaderElector> electors;

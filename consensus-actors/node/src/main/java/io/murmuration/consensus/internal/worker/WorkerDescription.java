@@ -28,8 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the description of one worker in the store, under each session of this node: its kind, slots and type of messages. The store takes another description when no session has the former one.
- * A candidate gets a session only after that, so a node that has lost its session cannot return with an old description. Thread-safe.
+ * Keeps the description of one worker in the store, under each session of this node: its kind,
+ * slots and type of messages. The store takes another description when no session has the former
+ * one. A candidate gets a session only after that, so a node that has lost its session cannot
+ * return with an old description. Thread-safe.
  */
 final class WorkerDescription {
 
@@ -59,7 +61,10 @@ final class WorkerDescription {
         return new LeaderElector.Context(node.store(), accepted);
     }
 
-    /** @param heard gets each change: the conflict with the store's description, or empty if there is none */
+    /**
+     * @param heard gets each change: the conflict with the store's description, or empty if there
+     * is none
+     */
     void start(Consumer<String> heard) {
         synchronized (this) {
             listener = heard;
@@ -141,7 +146,8 @@ final class WorkerDescription {
         return commit(replace)
                 .thenCompose(first -> first.succeeded() ? CompletableFuture.completedStage(first) : commit(join))
                 .exceptionallyCompose(failure -> {
-                    // Below its feature level, and when it is full, the store keeps the first description.
+                    // Below its feature level, and when it is full, the store keeps the first
+                    // description.
                     Reason why = GroupClient.reasonOf(failure).reason();
                     return why == Reason.UNSUPPORTED || why == Reason.QUOTA
                             ? node.store()

@@ -445,7 +445,8 @@ public final class Workers {
         String why = "";
         if (!path.contains("@") || !system.address().hasGlobalScope()) {
             why = "the worker runs on node " + entry.node() + ", and " + (path.contains("@") ? "this" : "that")
-                    + " node has no Akka remoting: remove akka.actor.provider = local; an actor system of your own includes murmuration-artery.conf";
+                    + " node has no Akka remoting: remove akka.actor.provider = local;"
+                    + " an actor system of your own includes murmuration-artery.conf";
         } else if (!path.startsWith(own + ":")) {
             why = "the worker runs on node " + entry.node() + ", whose actors speak "
                     + path.substring(0, Math.max(0, path.indexOf(':'))) + ", and those of this node speak " + own
