@@ -21,9 +21,9 @@
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor-typed_2.13</artifactId></dependency>
     <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-coordination_2.13</artifactId></dependency>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-typed_2.13</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-typed_2.13</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-sharding-typed_2.13</artifactId><version>${akka.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
