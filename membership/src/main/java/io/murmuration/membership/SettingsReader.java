@@ -34,7 +34,16 @@ public final class SettingsReader {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsReader.class);
 
     private static final SortedSet<String> BLOCKS = keys(
-            "membership", "security", "record", "consensus", "config", "services", "management", "lease", "akka-lease");
+            "membership",
+            "security",
+            "record",
+            "consensus",
+            "config",
+            "services",
+            "management",
+            "lease",
+            "akka-lease",
+            "cluster-formation");
     private static final SortedSet<String> PLAIN = keys("host", "insecure");
     private static final int MISSPELT = 2;
 
@@ -76,7 +85,7 @@ public final class SettingsReader {
         for (String name : application.getConfig("murmuration").root().keySet()) {
             String known = nearest(name, BLOCKS);
             if (!used.contains(name) && known.equals(name)) {
-                String library = name.equals("lease") ? "akka-lease" : name;
+                String library = name.equals("lease") || name.equals("cluster-formation") ? "akka-lease" : name;
                 LOG.warn(
                         "settings without effect: key=murmuration.{} missing=the library murmuration-{}",
                         name,
