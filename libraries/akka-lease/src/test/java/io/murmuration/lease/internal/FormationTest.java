@@ -6,10 +6,12 @@ import akka.actor.Address;
 import akka.cluster.UniqueAddress;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.membership.member.NodeId;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.Node;
 import io.murmuration.testkit.junit.MurmurationTest;
@@ -142,6 +144,27 @@ class FormationTest {
 
         assertThat(founders).hasSize(1);
         assertThat(keys()).containsExactly("1/kept", "1/live", "2/kept", "2/live", "3/kept", "3/live");
+    }
+
+    private MemberRecords records(int port) {
+        return new MemberRecords(
+                cluster.node(1).coordination().kv(), new UniqueAddress(new Address("tcp", "shop", "host", port), -1L));
+    }
+
+    @Test
+    void aWriteFailsIfTheRecordsHaveChangedSinceTheyWereRead() {
+        Session session = cluster.await(cluster.node(1).coordination().openSession(Duration.ofSeconds(10)));
+        NodeId node = cluster.node(1).membership().self();
+        MemberRecords.Listing none = cluster.await(records(1).read());
+
+        assertThat(cluster.await(records(1).replaceAll(none, node, session))).isTrue();
+        assertThat(cluster.await(records(2).replaceAll(none, node, session))).isFalse();
+
+        MemberRecords.Listing first = cluster.await(records(2).read());
+        assertThat(cluster.await(records(2).replaceAll(first, node, session))).isTrue();
+        assertThat(cluster.await(records(3).addBeside(first.entries().get(0), node, session)))
+                .isFalse();
+        assertThat(keys()).containsExactly("2/kept", "2/live");
     }
 
     @Test
