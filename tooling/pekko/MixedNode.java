@@ -1,12 +1,17 @@
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Murmuration;
 import io.murmuration.membership.Groups;
+import io.murmuration.membership.WireMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +25,13 @@ import java.util.concurrent.CompletionStage;
  */
 public final class MixedNode {
 
+    record Where(ActorRef<String> replyTo) implements WireMessage {}
+
     private final Murmuration node;
     private final ActorRef<String> actor;
     private volatile String heard = "nothing";
     private Optional<Held> held = Optional.empty();
+    private Optional<Entities<Where>> entities = Optional.empty();
 
     private MixedNode(Murmuration node) {
         this.node = node;
@@ -84,9 +92,23 @@ public final class MixedNode {
                 found.forEach(each -> each.tell(node.name()));
                 return found.size();
             }
+            case "host" -> {
+                EntityType<Where> type = EntityType.of("where", Where.class, 1, this::entity);
+                entities = Optional.of(node.coordination().entities(type));
+            }
+            case "where" -> {
+                return get(entities.orElseThrow().entity(words[1]).ask(Where::new, Duration.ofSeconds(20)));
+            }
             default -> throw new IllegalArgumentException("unknown command: " + words[0]);
         }
         return "ok";
+    }
+
+    private Behavior<Where> entity(EntityContext entity) {
+        return Behaviors.receiveMessage(where -> {
+            where.replyTo().tell(node.name());
+            return Behaviors.same();
+        });
     }
 
     private static Groups.Key<String> group(String id) {

@@ -94,6 +94,7 @@ class PekkoTest {
         shareKeysAndLocks(pekko, akka);
         refuseActors(akka, pekko);
         refuseActors(pekko, akka);
+        refuseEntities(akka, pekko);
 
         Stream.of(akka, pekko).forEach(node -> node.ask("join both"));
         second.awaitAnswer("greet both", "1");
@@ -120,6 +121,16 @@ class PekkoTest {
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(one.ask("greet of-" + other.name))
                         .contains("IllegalStateException", "group 'of-" + other.name + "'", REASON));
+    }
+
+    /** The entity answers with the name of its node. */
+    private static void refuseEntities(Node one, Node other) {
+        Stream.of(one, other).forEach(node -> assertThat(node.ask("host")).isEqualTo("ok"));
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(List.of(one.ask("where ann"), other.ask("where ann")))
+                        .satisfiesOnlyOnce(answer -> assertThat(answer).isIn(one.name, other.name))
+                        .satisfiesOnlyOnce(answer -> assertThat(answer).contains("cannot", "akka", "pekko")));
     }
 
     @ParameterizedTest
