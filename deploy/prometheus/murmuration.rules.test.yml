@@ -339,3 +339,36 @@ tests:
             exp_annotations:
               summary: The certificate of a expires in 1d 0h 0m 0s
               description: After that, the other nodes refuse it. Make new keys for it.
+
+  - interval: 1m
+    input_series:
+      - {series: 'murmuration_entity_slots_unplaced{job="bad",instance="a",type="cart"}', values: '85x20'}
+      - {series: 'murmuration_entity_type_refused{job="bad",instance="a",type="cart"}', values: '0x20'}
+      - {series: 'murmuration_entity_slots_unplaced{job="moving",instance="a",type="cart"}', values: '0x8 32x1 0x10'}
+      - {series: 'murmuration_entity_type_refused{job="moving",instance="a",type="cart"}', values: '0x20'}
+      - {series: 'murmuration_entity_slots_unplaced{job="differs",instance="a",type="cart"}', values: '256x20'}
+      - {series: 'murmuration_entity_type_refused{job="differs",instance="a",type="cart"}', values: '1x20'}
+      - {series: 'murmuration_entity_messages_dropped_total{job="bad",instance="a",type="cart"}', values: '0x5 7x15'}
+      - {series: 'murmuration_entity_messages_dropped_total{job="earlier",instance="a",type="cart"}', values: '7x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationSlotsUnplaced
+        exp_alerts:
+          - exp_labels: {job: bad, type: cart, severity: critical}
+            exp_annotations:
+              summary: 85 slots of the entities cart of bad run nowhere
+              description: Their messages wait, and are then dropped. `murmuration entities` shows the nodes.
+      - eval_time: 10m
+        alertname: MurmurationEntityTypeRefused
+        exp_alerts:
+          - exp_labels: {job: differs, instance: a, type: cart, severity: warning}
+            exp_annotations:
+              summary: a can neither run nor reach the entities cart
+              description: Other nodes describe the type differently. The log of this node has both descriptions.
+      - eval_time: 10m
+        alertname: MurmurationEntityMessagesDropped
+        exp_alerts:
+          - exp_labels: {job: bad, type: cart, severity: warning}
+            exp_annotations:
+              summary: Messages to the entities cart of bad were dropped
+              description: The log of the node that dropped them says why.

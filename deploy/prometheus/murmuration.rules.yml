@@ -33,6 +33,31 @@ groups:
           summary: "Worker {{ $labels.worker }} of {{ $labels.job }} runs on no node"
           description: "The nodes' logs say why it could not start or was stopped."
 
+      - alert: MurmurationSlotsUnplaced
+        # A node whose type is refused knows the place of no slot.
+        expr: max by (job, type) (murmuration_entity_slots_unplaced and murmuration_entity_type_refused == 0) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} slots of the entities {{ $labels.type }} of {{ $labels.job }} run nowhere"
+          description: "Their messages wait, and are then dropped. `murmuration entities` shows the nodes."
+
+      - alert: MurmurationEntityTypeRefused
+        expr: murmuration_entity_type_refused > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can neither run nor reach the entities {{ $labels.type }}"
+          description: "Other nodes describe the type differently. The log of this node has both descriptions."
+
+      - alert: MurmurationEntityMessagesDropped
+        expr: sum by (job, type) (increase(murmuration_entity_messages_dropped_total[10m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Messages to the entities {{ $labels.type }} of {{ $labels.job }} were dropped"
+          description: "The log of the node that dropped them says why."
+
       - alert: MurmurationLeaderChanges
         expr: max by (job, group) (increase(murmuration_group_leader_changes_total[15m])) >= 4
         for: 5m

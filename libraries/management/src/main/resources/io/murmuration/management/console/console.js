@@ -1,6 +1,6 @@
 import {LoginNeeded, NoAnswer, events, get, login, logout, user} from './api.js';
 import {element} from './dom.js';
-import {Numbers, Shared, Topics} from './state.js';
+import {Entities, Numbers, Shared, Topics} from './state.js';
 import {Config, Elections, Keys, Locks, Members, Replicas, Services, Work} from './views.js';
 
 const VIEWS = {
@@ -8,6 +8,7 @@ const VIEWS = {
   replicas: ['Replicas', Replicas],
   locks: ['Locks', Locks],
   elections: ['Elections', Elections],
+  entities: ['Entities', Entities],
   jobs: ['Jobs and queues', Work],
   topics: ['Topics', Topics],
   shared: ['Caches and shared state', Shared],

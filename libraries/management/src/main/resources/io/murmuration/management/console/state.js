@@ -1,7 +1,7 @@
 import {change, get} from './api.js';
 import {Search, Table, button, bytes, count, element, link, state} from './dom.js';
 
-/** The views of topics, and of what applications count and cache. */
+/** The views of topics and entities, and of what applications count and cache. */
 
 const MOST_COUNTERS = 1000;
 
@@ -51,6 +51,41 @@ export class Topics {
         writes && failures ? button('Skip', `Let ${name} go on without the message for which it fails?`,
             () => change('POST', '/topics/skip', {name: topic.name, subscriber: name}), this.reload) : ''],
     };
+  }
+}
+
+export class Entities {
+
+  constructor(parameters, reload) {
+    this.types = new Table('', 'Name', 'Kind', '#Slots', 'State', 'Slots of each node');
+    this.id = element('input', {type: 'search', size: 30, oninput: reload});
+    this.places = new Table('', 'Name', '#Slot', 'Node');
+    this.places.element.hidden = true;
+    this.here = new Table('', 'Type', '#Slots', '#Active', '#Started', '#Waiting', '#Dropped', 'State');
+    this.element = element('div', {}, element('h2', {}, 'Entities and sharded workers'), this.types.element,
+        element('form', {role: 'search', onsubmit: (event) => event.preventDefault()},
+            element('label', {}, 'Find the node of an id', this.id)),
+        this.places.element, element('h2', {}, 'Entities of this node'), this.here.element);
+  }
+
+  async refresh() {
+    const id = this.id.value || undefined;
+    const {self, types, here} = await get('/entities', {id});
+    this.types.show(count(types.reduce((sum, type) => sum + type.slots, 0), 'slot'), types.map((type) => {
+      const [level, word] = !type.in_use ? ['quiet', 'not in use']
+        : type.unplaced ? ['bad', `${count(type.unplaced, 'slot')} without a node`] : ['ok', 'all slots run'];
+      const values = [type.name, type.kind, type.slots, word,
+        type.nodes.map((each) => `${each.node}: ${each.slots.toLocaleString('en')}`).join(', ')];
+      return {key: type.name, values, cells: () => values.with(3, state(level, word))};
+    }));
+    this.places.element.hidden = !id;
+    this.places.show(id ? `The id ${id}` : '', (id ? types : []).map(({name, place}) =>
+      ({key: name, values: [name, place.slot, place.node || 'runs nowhere']})));
+    this.here.show(`${self} has described ${count(here.length, 'type')}`, here.map((type) => {
+      const values = [type.name, type.slots, type.active, type.started, type.waiting, type.dropped, type.refusal];
+      return {key: type.name, values,
+        cells: () => values.with(6, type.refusal ? state('bad', `refused: ${type.refusal}`) : state('ok', 'accepted'))};
+    }));
   }
 }
 

@@ -192,11 +192,12 @@ export class Elections {
 
   constructor() {
     this.table = new Table('', 'Election or worker', 'Leader', '#Epoch', 'For', 'Next');
-    this.element = element('div', {}, element('h2', {}, 'Elections and workers'), this.table.element);
+    this.element = element('div', {}, element('h2', {}, 'Elections and workers'), this.table.element,
+        element('p', {}, link('entities', {}, 'Slots of entities and sharded workers')));
   }
 
   async refresh() {
-    const {elections} = await get('/elections');
+    const {elections} = await get('/elections', {without_slots: true});
     const names = [...new Set(elections.map((each) => each.name))];
     this.table.show(count(names.length, 'election'), names.map((name) => {
       const all = elections.filter((each) => each.name === name);

@@ -53,6 +53,7 @@ public final class Murmuration implements Runnable {
             ReplayCommand.class,
             ElectCommand.class,
             SingletonCommand.class,
+            EntitiesCommand.class,
             KvCommand.class,
             LeaseCommand.class,
             ConfigCommand.class,

@@ -3,8 +3,11 @@ package io.murmuration.agent.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -58,16 +61,40 @@ final class SingletonCommand implements Runnable {
     @Command(name = "list", description = "Lists workers: the node where each runs, then the nodes that are next.")
     static final class Show extends NodeCommandOptions {
 
+        @Option(names = "--all", description = "Include the slots of entities.")
+        private boolean all;
+
         @Override
         int ask(NodeClient client) {
-            print(client.ask("GET", "/elections"), Show::table);
+            JsonNode elections = client.ask("GET", "/elections");
+            Set<String> hidden = all || json() ? Set.of() : typesOfEntities(client);
+            print(elections, answer -> table(answer, hidden));
+            if (!hidden.isEmpty()) {
+                note("the slots of entities are left out: see `murmuration entities`, or add --all");
+            }
             return ExitCode.OK;
         }
 
-        private static List<String> table(JsonNode answer) {
+        private static Set<String> typesOfEntities(NodeClient client) {
+            Set<String> names = new TreeSet<>();
+            try {
+                for (JsonNode type : client.ask("GET", "/entities").path("types")) {
+                    if (type.path("kind").asText().equals("entities")
+                            && type.path("in_use").asBoolean()) {
+                        names.add(type.path("name").asText());
+                    }
+                }
+            } catch (CommandFailure olderNode) {
+                // It has no such route, so that all slots are listed.
+            }
+            return names;
+        }
+
+        /** @param hidden workers whose slots are left out */
+        private static List<String> table(JsonNode answer, Set<String> hidden) {
             TextTable table = new TextTable("WORKER", "STATE", "TOKEN>", "NODE");
             for (JsonNode entry : answer.path("elections")) {
-                String name = worker(entry.path("name").asText());
+                String name = worker(entry.path("name").asText(), hidden);
                 boolean runs = entry.path("epoch").asLong() != 0;
                 if (!name.isEmpty()) {
                     table.add(
@@ -80,11 +107,12 @@ final class SingletonCommand implements Runnable {
             return new ArrayList<>(table.lines());
         }
 
-        private static String worker(String election) {
+        private static String worker(String election, Set<String> hidden) {
             if (election.startsWith(SINGLETON)) {
                 return election.substring(SINGLETON.length());
             }
-            return election.startsWith(SLOT) ? election.substring(SLOT.length()) : "";
+            String slot = election.startsWith(SLOT) ? election.substring(SLOT.length()) : "";
+            return hidden.contains(slot.substring(0, Math.max(0, slot.lastIndexOf('/')))) ? "" : slot;
         }
     }
 }

@@ -9,6 +9,8 @@ import io.murmuration.agent.node.ConsensusOptions;
 import io.murmuration.agent.node.NodeOptions;
 import io.murmuration.agent.node.NodeProcess;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityType;
 import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.membership.Membership;
@@ -19,11 +21,14 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -102,8 +107,7 @@ class EmbeddedNodeTest {
         assertThat(output("shop", "kv", "get", "ready")).isEqualTo("yes");
     }
 
-    @Test
-    void aClientUsesTheStoreOfOthersAndDoesNotVote() throws IOException {
+    private static NodeProcess client(String name) throws IOException {
         String seed = Membership.get(service)
                 .view()
                 .member("shop")
@@ -111,11 +115,67 @@ class EmbeddedNodeTest {
                 .address()
                 .toString();
         ConsensusOptions client = new ConsensusOptions(null, false, null, null, List.of(), true);
-        NodeProcess node = NodeProcess.start(
-                new NodeOptions(
-                        "till", null, ANYWHERE, null, List.of(seed), Map.of(), "fast", null, false, null, client),
+        return NodeProcess.start(
+                new NodeOptions(name, null, ANYWHERE, null, List.of(seed), Map.of(), "fast", null, false, null, client),
                 new NodeProcess.Http(ANYWHERE, false),
                 new RunDirectory(folder));
+    }
+
+    @Test
+    void anyNodeShowsEntitiesAndOneThatIsRefusedSaysSo() throws IOException {
+        Entities<String> carts = Coordination.get(service).entities(carts(16));
+        carts.entity("ann").tell("book");
+        until(() -> output("shop", "entities"), """
+                NAME  KIND      SLOTS  UNPLACED  NODES
+                cart  entities     16         0  shop: 16
+
+                Entities on shop:
+                NAME  SLOTS  ACTIVE  STARTED  WAITING  DROPPED
+                cart     16       1        1        0        0""");
+        assertThat(output("shop", "singleton", "list")).doesNotContain("cart");
+        assertThat(output("shop", "singleton", "list", "--all")).contains("cart/15");
+
+        NodeProcess node = client("desk");
+        try {
+            assertThat(output("desk", "entities", "cart")).endsWith("shop: 16");
+            assertThat(output("desk", "entities", "cart", "--id", "ann"))
+                    .containsPattern("cart +ann +" + carts.slotOf("ann") + " +shop");
+
+            node.coordination().orElseThrow().entities(carts(8));
+
+            NodeClient desk = new NodeClient(NodeAddress.parse(node.run().http()));
+            until(() -> output("desk", "entities", "--json"), "is described as entities in 8 slots");
+            until(() -> desk.get("/console/now").toString(), "The entities of cart are refused on this node.");
+        } finally {
+            node.leave();
+            node.awaitEnd();
+        }
+    }
+
+    @Test
+    void anUnknownTypeOfEntitiesFails() {
+        StringWriter err = new StringWriter();
+        CommandLine line = Murmuration.commandLine();
+        line.setErr(new PrintWriter(err, true));
+
+        assertThat(line.execute("entities", "nosuch", "--node", "shop", "--run-dir", folder.toString()))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains("is named 'nosuch'");
+    }
+
+    private static EntityType<String> carts(int slots) {
+        return EntityType.of("cart", String.class, slots, entity -> Behaviors.ignore());
+    }
+
+    private static void until(Callable<String> text, String part) {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(text.call()).contains(part));
+    }
+
+    @Test
+    void aClientUsesTheStoreOfOthersAndDoesNotVote() throws IOException {
+        NodeProcess node = client("till");
         try {
             output("till", "kv", "put", "fruit", "apple");
             assertThat(output("shop", "kv", "get", "fruit")).isEqualTo("apple");

@@ -80,6 +80,7 @@ final class ElectionRoutes {
 
     static Listing list(ClusterStore store, Parameters query) throws InterruptedException {
         String name = query.text("name").orElse("");
+        boolean withoutSlots = query.flag("without_slots");
         query.refuseOthers();
         KeyRange range = KeyRange.prefix(
                 name.isEmpty()
@@ -92,9 +93,9 @@ final class ElectionRoutes {
                     json,
                     "elections",
                     pages,
-                    found -> LockKey.of(found.key()) == null
-                            ? Optional.empty()
-                            : Optional.of(entry(LockEntry.of(found))));
+                    found -> Optional.ofNullable(LockKey.of(found.key()))
+                            .filter(key -> !(withoutSlots && key.name().startsWith(SlotPlaces.ELECTIONS)))
+                            .map(key -> entry(LockEntry.of(found))));
             json.writeBooleanField("more", false);
         });
     }

@@ -38,7 +38,7 @@ final class Routes {
         ofTopics(new TopicRoutes(node), new AnswerRoutes(node));
         ofConsole(console, new ConsolePages());
         ofStore(new WatchRoutes(store));
-        ofRecipes(new QueueRoutes(), new BarrierRoutes());
+        ofRecipes(new QueueRoutes(), new BarrierRoutes(), new EntityRoutes(node));
         ofNumbers();
         ofLocalState(new LocalStateRoutes(node));
         ofDurableTopics(new DurableTopicRoutes(console.stalls()));
@@ -124,7 +124,7 @@ final class Routes {
         watch("GET", "/services/watch", SERVICE, watches::services);
     }
 
-    private void ofRecipes(QueueRoutes queues, BarrierRoutes barriers) {
+    private void ofRecipes(QueueRoutes queues, BarrierRoutes barriers, EntityRoutes entities) {
         store("GET", "/locks", LARGE, BY_STORE, LockRoutes::list);
         store("POST", "/locks", SMALL, BY_STORE, LockRoutes::acquire);
         store("DELETE", "/locks", SMALL, BY_STORE, LockRoutes::release);
@@ -134,6 +134,7 @@ final class Routes {
         store("PUT", "/elections", SMALL, BY_STORE, ElectionRoutes::proclaim);
         store("POST", "/elections/resign", SMALL, ELECTION, ElectionRoutes::resign);
         store("POST", "/singletons/hand-over", SMALL, WORKER, ElectionRoutes::handOver);
+        store("GET", "/entities", LARGE, BY_STORE, entities::list);
 
         store("GET", "/queues", LARGE, BY_STORE, QueueRoutes::list);
         store("POST", "/queues", SMALL, BY_STORE, QueueRoutes::put);

@@ -1,6 +1,7 @@
 package io.murmuration.management.internal.http;
 
 import io.murmuration.consensus.DurableTopic;
+import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.topic.TopicList;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,16 +19,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Finds the work that does not get done: jobs that fail, subscribers that are stuck, and services
- * without an instance. It reads the store on a thread of its own, and only when it is asked.
+ * Finds the work that does not get done: slots that run nowhere, types of entities that are
+ * refused, jobs that fail, subscribers that are stuck, and services without an instance. It reads
+ * the store on a thread of its own, and only when it is asked.
  */
 final class StuckWork {
 
     /** One sentence, and what to do. */
     record Trouble(String text, String advice) {}
 
-    private static final List<Trouble> UNKNOWN =
-            List.of(new Trouble("Jobs, subscribers and services are not checked yet.", "The store has not answered."));
+    private static final List<Trouble> UNKNOWN = List.of(
+            new Trouble("Slots, jobs, subscribers and services are not checked yet.", "The store has not answered."));
 
     private static final long LEAST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -35,7 +38,7 @@ final class StuckWork {
 
     private static final long WAIT_MILLIS = 2_000;
 
-    /** A subscriber that works stores its position several times within this. */
+    /** Within this, a subscriber that works stores its position, and a slot that moves arrives. */
     private static final long SECOND_LOOK_MILLIS = 500;
 
     /** A job is named when it is overdue for so long. */
@@ -53,6 +56,9 @@ final class StuckWork {
 
     /** When each service was last in the catalogue. Only the look in progress uses it. */
     private final Map<String, Long> services = new TreeMap<>();
+
+    /** The slots that ran nowhere at the last look, by name. Only the look in progress uses it. */
+    private Map<String, BitSet> unplaced = Map.of();
 
     private long leastNanos = Duration.ofMillis(10).toNanos();
     private volatile List<Trouble> known = UNKNOWN;
@@ -81,15 +87,21 @@ final class StuckWork {
     private void look(ClusterStore store) {
         long began = System.nanoTime();
         try {
-            List<List<Trouble>> kinds = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-            addServices(store, kinds.get(0));
-            if (addSubscribers(store, kinds.get(1))) {
+            List<List<Trouble>> kinds =
+                    List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            addServices(store, kinds.get(1));
+            boolean mayMove = addSlots(store, kinds.get(0));
+            boolean mayWork = addSubscribers(store, kinds.get(2));
+            if (mayMove || mayWork) {
                 Thread.sleep(SECOND_LOOK_MILLIS);
                 began += TimeUnit.MILLISECONDS.toNanos(SECOND_LOOK_MILLIS);
-                kinds.get(1).clear();
-                addSubscribers(store, kinds.get(1));
+                kinds.get(0).clear();
+                addSlots(store, kinds.get(0));
+                kinds.get(2).clear();
+                addSubscribers(store, kinds.get(2));
             }
-            addJobs(store, kinds.get(2));
+            addRefusals(store, kinds.get(0));
+            addJobs(store, kinds.get(3));
             // Few are shown, so the first of each kind comes before the rest.
             known = Stream.concat(
                             kinds.stream().flatMap(kind -> kind.stream().limit(1)),
@@ -100,8 +112,47 @@ final class StuckWork {
             nextNanos =
                     System.nanoTime() + Math.min(LEAST_PAUSE_NANOS + PAUSE_FACTOR * leastNanos, 60 * LEAST_PAUSE_NANOS);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            known = List.of(
-                    new Trouble("Jobs, subscribers and services cannot be checked.", String.valueOf(e.getMessage())));
+            known = List.of(new Trouble(
+                    "Slots, jobs, subscribers and services cannot be checked.", String.valueOf(e.getMessage())));
+        }
+    }
+
+    /**
+     * Adds the slots that run nowhere, if one of them did so at the last look too. Returns whether
+     * there are others, which may only be moving.
+     */
+    private boolean addSlots(ClusterStore store, List<Trouble> found) throws IOException, InterruptedException {
+        Map<String, BitSet> now = new TreeMap<>();
+        boolean mayMove = false;
+        for (SlotPlaces type : SlotPlaces.read(store, store, "")) {
+            BitSet slots = type.unplaced();
+            if (!type.isInUse() || slots.isEmpty()) {
+                continue;
+            }
+            now.put(type.name(), slots);
+            if (slots.intersects(unplaced.getOrDefault(type.name(), new BitSet()))) {
+                int count = slots.cardinality();
+                found.add(new Trouble(
+                        count + " of " + type.slots() + " slots of " + type.name() + (count == 1 ? " runs" : " run")
+                                + " nowhere.",
+                        "See whether a running node may run " + type.name()
+                                + ", and read its log: murmuration entities " + words(type.name())));
+            } else {
+                mayMove = true;
+            }
+        }
+        unplaced = now;
+        return mayMove;
+    }
+
+    /** Only the node that is refused knows it. */
+    private static void addRefusals(ClusterStore store, List<Trouble> found) {
+        for (EntityStats type : store.coordination().entityStats()) {
+            if (!type.refusal().isEmpty()) {
+                found.add(new Trouble(
+                        "The entities of " + type.name() + " are refused on this node.",
+                        "Other nodes describe them differently. See how: murmuration entities " + words(type.name())));
+            }
         }
     }
 

@@ -85,6 +85,7 @@ public final class MetricSource {
                 metrics.addAll(NodeMetrics.of(known.locks().stats()));
                 metrics.add(NodeMetrics.of(known.settings().backups()));
                 metrics.addAll(NodeMetrics.ofRateLimits(known.rateLimitStats()));
+                metrics.addAll(EntityMetrics.of(known.entityStats()));
             });
             keys.ifPresent(known -> metrics.addAll(NodeMetrics.of(known)));
             Services.started(system).ifPresent(services -> metrics.addAll(NodeMetrics.of(services.stats())));

@@ -8,6 +8,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Locks;
@@ -116,6 +118,24 @@ class ConsoleTest extends InBrowser {
         assertThat(browser.findElement(By.tagName("pre")).getText()).isEqualTo(HOSTILE);
         assertThat(browser.findElements(By.tagName("img"))).isEmpty();
         assertThat(browser.getTitle()).isEqualTo("Keys \u2013 Murmuration");
+    }
+
+    @Test
+    void entitiesAreShownAndTheirSlotsAreNoElections() {
+        Entities<String> carts = Coordination.get(service)
+                .entities(EntityType.of(HOSTILE, String.class, 16, entity -> Behaviors.ignore()));
+        open(store + "/console#entities");
+        await("all slots run");
+        browser.findElement(By.cssSelector("input[type=search]")).sendKeys("<b>ann");
+        await("The id <b>ann");
+
+        assertThat(browser.findElement(By.tagName("main")).getText())
+                .contains(HOSTILE + " entities 16", "alpha: 16", HOSTILE + " " + carts.slotOf("<b>ann") + " alpha");
+        assertThat(browser.findElements(By.cssSelector("img, main b"))).isEmpty();
+
+        follow("Elections");
+        await("_sharded/" + HOSTILE);
+        assertThat(browser.findElement(By.tagName("main")).getText()).doesNotContain("_slot/");
     }
 
     @Test

@@ -56,6 +56,11 @@ final class MemoryNode implements BeforeAllCallback, AfterAllCallback {
         return Coordination.get(system);
     }
 
+    /** Returns the store with the rights of this access. */
+    ClusterStore store(Coordination access) {
+        return new ClusterStore(access, membership(), system, () -> "");
+    }
+
     Membership membership() {
         return Membership.get(system);
     }
