@@ -266,7 +266,7 @@ public final class Coordination implements Extension {
         // The rest is for workers that stop, and for the next leaders.
         Workers.Limits limits = new Workers.Limits(undisturbed, undisturbed.plus(all.dividedBy(10)));
         beginToLeave();
-        return workers.stop(limits, LEAVING)
+        return workers.stop(limits, LEAVING.plus(workers.entityStopDeadline()))
                 .thenCompose(done -> workers.close(limits))
                 .thenCompose(done -> {
                     CompletableFuture<Boolean> last = new CompletableFuture<>();

@@ -1,6 +1,8 @@
 package io.murmuration.consensus;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.internal.client.Timing;
@@ -24,7 +26,8 @@ public final class EntityType<M> {
     private static final int MAX_ACTIVE = 100_000;
     private static final int BUFFER = 100_000;
 
-    private record Kind<M>(String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {}
+    private record Kind<M>(
+            String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior, Props props) {}
 
     private final Kind<M> kind;
     private final WorkerSettings<M> settings;
@@ -49,7 +52,8 @@ public final class EntityType<M> {
      */
     public static <M> EntityType<M> of(
             String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {
-        Kind<M> kind = new Kind<>(WorkerNames.check(name), type, ShardedWorker.checkSlots(slots), behavior);
+        Kind<M> kind =
+                new Kind<>(WorkerNames.check(name), type, ShardedWorker.checkSlots(slots), behavior, Props.empty());
         return new EntityType<>(kind, WorkerSettings.<M>usual(type.getName()).withBuffer(BUFFER), IDLE, MAX_ACTIVE);
     }
 
@@ -102,6 +106,16 @@ public final class EntityType<M> {
         return with(settings.withStopMessage(message, deadline));
     }
 
+    /**
+     * Runs the entities on another dispatcher, such as {@link DispatcherSelector#blocking}.
+     * Entities that block need this: on Akka's default dispatcher they would hold up the node's
+     * membership.
+     */
+    public EntityType<M> withDispatcher(DispatcherSelector dispatcher) {
+        return new EntityType<>(
+                new Kind<>(name(), type(), slots(), kind.behavior(), dispatcher), settings, idleTimeout, maxActive);
+    }
+
     /** As {@link ShardedWorker#withTag}. */
     public EntityType<M> withTag(String key, String value) {
         return with(settings.withTag(key, value));
@@ -128,6 +142,11 @@ public final class EntityType<M> {
 
     public int slots() {
         return kind.slots();
+    }
+
+    @InternalApi
+    public Props props() {
+        return kind.props();
     }
 
     @InternalApi

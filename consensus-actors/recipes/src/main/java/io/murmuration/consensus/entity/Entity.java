@@ -18,9 +18,13 @@ public final class Entity<C, A> {
     @Nullable
     A actor;
 
-    /** The messages that it has not taken yet; null if there are none. */
+    /** The messages that its actor has got and not taken yet; null if there are none. */
     @Nullable
     ArrayDeque<Envelope<C>> inbox;
+
+    /** The messages that its actor has not got yet; null if there are none. */
+    @Nullable
+    ArrayDeque<Envelope<C>> backlog;
 
     boolean hasTaken;
     boolean stopping;
@@ -44,6 +48,22 @@ public final class Entity<C, A> {
 
     public int slot() {
         return slot;
+    }
+
+    boolean hasMessages() {
+        return inbox != null || backlog != null;
+    }
+
+    /** Removes and returns all its messages, in order; null if there are none. */
+    @Nullable
+    ArrayDeque<Envelope<C>> takeBack() {
+        ArrayDeque<Envelope<C>> all = backlog == null ? inbox : backlog;
+        if (backlog != null && inbox != null) {
+            inbox.descendingIterator().forEachRemaining(backlog::addFirst);
+        }
+        inbox = null;
+        backlog = null;
+        return all;
     }
 
     void linkBefore(Entity<C, A> next) {

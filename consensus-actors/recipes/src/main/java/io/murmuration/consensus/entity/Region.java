@@ -73,6 +73,9 @@ public final class Region<C, P, A> {
      */
     public record Settings(int slots, int bufferMessages, int maxActive, long idleNanos, long stopNanos) {}
 
+    /** An actor gets so many messages in advance. Its next life must get them again. */
+    static final int AHEAD = 32;
+
     private enum Phase {
         OFF,
         RUNNING,
@@ -217,7 +220,7 @@ public final class Region<C, P, A> {
             slot.phase = Phase.DRAINING;
             gone(number, slot.token, now);
             for (Entity<C, A> entity : slot.entities.values()) {
-                if (entity.inbox == null) {
+                if (!entity.hasMessages()) {
                     stop(entity);
                 }
             }
@@ -248,23 +251,44 @@ public final class Region<C, P, A> {
     }
 
     private void accept(Envelope<C> message) {
-        Map<String, Entity<C, A>> entities = slots.get(message.slot()).entities;
-        Entity<C, A> entity = entities.get(message.id());
+        Entity<C, A> entity = slots.get(message.slot()).entities.get(message.id());
         if (entity == null) {
-            entity = new Entity<>(message.id(), message.slot());
-            entities.put(entity.id(), entity);
-            entity.actor = effects.start(entity);
-            active++;
-            started++;
-            evict();
+            entity = start(message.id(), message.slot());
         }
-        if (entity.inbox == null) {
-            entity.inbox = new ArrayDeque<>(2);
-            entity.unlink();
+        entity.unlink();
+        if (entity.backlog == null && takesMore(entity)) {
+            deliver(entity, message);
+        } else {
+            entity.backlog = entity.backlog == null ? new ArrayDeque<>() : entity.backlog;
+            entity.backlog.add(message);
         }
+    }
+
+    private Entity<C, A> start(String id, int slot) {
+        Entity<C, A> entity = new Entity<>(id, slot);
+        slots.get(slot).entities.put(id, entity);
+        entity.actor = effects.start(entity);
+        active++;
+        started++;
+        evict();
+        return entity;
+    }
+
+    private boolean takesMore(Entity<C, A> entity) {
+        return !entity.stopping && (entity.inbox == null || entity.inbox.size() < AHEAD);
+    }
+
+    private void deliver(Entity<C, A> entity, Envelope<C> message) {
+        entity.inbox = entity.inbox == null ? new ArrayDeque<>(2) : entity.inbox;
         entity.inbox.add(message);
-        if (!entity.stopping) {
-            effects.deliver(actor(entity), message);
+        effects.deliver(actor(entity), message);
+    }
+
+    private void deliverBacklog(Entity<C, A> entity) {
+        while (entity.backlog != null && takesMore(entity)) {
+            Envelope<C> next = entity.backlog.remove();
+            entity.backlog = entity.backlog.isEmpty() ? null : entity.backlog;
+            deliver(entity, next);
         }
     }
 
@@ -274,16 +298,17 @@ public final class Region<C, P, A> {
         ArrayDeque<Envelope<C>> inbox = Objects.requireNonNull(entity.inbox);
         budget.remove(inbox.remove().id());
         entity.hasTaken = true;
-        if (!inbox.isEmpty()) {
+        entity.inbox = inbox.isEmpty() ? null : inbox;
+        deliverBacklog(entity);
+        if (entity.stopping || entity.hasMessages()) {
             return;
         }
-        entity.inbox = null;
-        if (slots.get(entity.slot()).phase != Phase.RUNNING) {
-            stop(entity);
-        } else if (!entity.stopping) {
+        if (slots.get(entity.slot()).phase == Phase.RUNNING) {
             entity.sinceNanos = now;
             entity.linkBefore(idle);
             evict();
+        } else {
+            stop(entity);
         }
     }
 
@@ -322,18 +347,20 @@ public final class Region<C, P, A> {
         stopping.remove(entity);
         Slot slot = slots.get(entity.slot());
         slot.entities.remove(entity.id());
-        for (Envelope<C> message : Objects.requireNonNullElse(entity.inbox, List.<Envelope<C>>of())) {
-            if (slot.phase == Phase.HALTING) {
-                routes.sendAgain(message);
-            } else if (entity.hasTaken) {
-                accept(message);
-            } else {
-                // Another life would fail in the same way, without end.
+        ArrayDeque<Envelope<C>> left = entity.takeBack();
+        if (left != null && slot.phase == Phase.HALTING) {
+            left.forEach(routes::sendAgain);
+        } else if (left != null && entity.hasTaken) {
+            Entity<C, A> next = start(entity.id(), entity.slot());
+            next.backlog = left;
+            deliverBacklog(next);
+        } else if (left != null) {
+            // Another life would fail in the same way, without end.
+            for (Envelope<C> message : left) {
                 budget.remove(message.id());
                 effects.dropped(message, Loss.NOT_STARTED);
             }
         }
-        entity.inbox = null;
         reportIfStopped(entity.slot());
     }
 
@@ -363,9 +390,9 @@ public final class Region<C, P, A> {
         routes.tick(now);
     }
 
-    /** Drops the messages that wait for a slot or for another node. */
-    public void dropWaiting() {
-        routes.drop(Loss.GIVEN_UP);
+    /** Drops the messages that wait to be sent to a slot. */
+    public void dropWaiting(int slot) {
+        routes.drop(slot);
     }
 
     /** Returns whether no message waits here, and none is expected back. */

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * returned messages then go to the next node first.
  *
  * <p><b>Pace.</b> Akka drops messages when its queue for a node is full. So a node gets only {@link
- * #WINDOW} messages beyond the last marker that it has returned.
+ * #WINDOW} messages beyond the last marker that it has returned. Akka also loses what it sends
+ * before it notices that a node has restarted. So a new or silent node first has to return a
+ * marker.
  */
 final class SlotRoutes<C, P> {
 
@@ -67,8 +69,13 @@ final class SlotRoutes<C, P> {
         final List<Envelope<C>> back = new ArrayList<>();
         final Set<Route> blocked = new LinkedHashSet<>();
         boolean silent;
+        boolean answers;
         long sent;
         long confirmed;
+
+        boolean hasRoom() {
+            return answers && sent - confirmed < WINDOW;
+        }
     }
 
     /** @param here takes the messages of slots that run on this node */
@@ -142,9 +149,10 @@ final class SlotRoutes<C, P> {
     }
 
     private void confirm(Link link, long count) {
+        link.answers = true;
         link.confirmed = Math.max(link.confirmed, Math.min(count, link.sent));
         // A slot that uses up the window goes to the end, so that all slots take turns.
-        for (int left = link.blocked.size(); left > 0 && link.sent - link.confirmed < WINDOW; left--) {
+        for (int left = link.blocked.size(); left > 0 && link.hasRoom(); left--) {
             Route next = link.blocked.iterator().next();
             link.blocked.remove(next);
             pump(next);
@@ -166,7 +174,10 @@ final class SlotRoutes<C, P> {
         }
         Link link = place.equals(self) ? null : link(place);
         while (!route.queue.isEmpty() && (link == null || !link.silent)) {
-            if (link != null && link.sent - link.confirmed >= WINDOW) {
+            if (link != null && !link.hasRoom()) {
+                if (!link.answers && link.blocked.isEmpty()) {
+                    add(link.out, Envelope.marker(Envelope.COUNT, link.sent));
+                }
                 link.blocked.add(route);
                 return;
             }
@@ -224,7 +235,10 @@ final class SlotRoutes<C, P> {
 
     /** Notices silent nodes, and gives up or repeats markers that may be lost. */
     void tick(long nowNanos) {
-        links.forEach((place, link) -> link.silent = effects.isSilent(place));
+        links.forEach((place, link) -> {
+            link.silent = effects.isSilent(place);
+            link.answers &= !link.silent;
+        });
         Set<P> needed = new LinkedHashSet<>();
         for (Route route : routes) {
             P former = route.former;
@@ -238,24 +252,22 @@ final class SlotRoutes<C, P> {
         }
         links.entrySet().removeIf(each -> !needed.contains(each.getKey()) && !flushing);
         for (Link link : links.values()) {
-            if (!link.silent && link.sent - link.confirmed >= WINDOW) {
+            if (!link.silent && !link.blocked.isEmpty()) {
                 add(link.out, Envelope.marker(Envelope.COUNT, link.sent));
             }
         }
     }
 
-    /** Drops all messages that wait. */
-    void drop(Loss loss) {
-        for (Route route : routes) {
-            for (ArrayDeque<Envelope<C>> queue : List.of(route.returned, route.queue)) {
-                for (Envelope<C> message : queue) {
-                    budget.remove(message.id());
-                    effects.dropped(message, loss);
-                }
-                queue.clear();
+    /** Drops the messages that wait for a slot. */
+    void drop(int slot) {
+        for (ArrayDeque<Envelope<C>> queue : List.of(routes.get(slot).returned, routes.get(slot).queue)) {
+            for (Envelope<C> message : queue) {
+                budget.remove(message.id());
+                effects.dropped(message, Loss.GIVEN_UP);
             }
+            waiting -= queue.size();
+            queue.clear();
         }
-        waiting = 0;
     }
 
     /** Returns whether no message waits for another node. */

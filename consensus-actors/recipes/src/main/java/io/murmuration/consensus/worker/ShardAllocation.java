@@ -2,6 +2,9 @@ package io.murmuration.consensus.worker;
 
 import io.murmuration.membership.rendezvous.Rendezvous;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Assigns slots to members as evenly as possible, and moves as few slots as that requires.
@@ -69,26 +72,20 @@ public final class ShardAllocation {
                 withOneMore--;
             }
             int quota = oneMore ? least + 1 : least;
-            while (loads[place] > quota) {
-                owners[lightest(members[place])] = NOBODY;
-                loads[place]--;
+            if (loads[place] > quota) {
+                lightest(members[place], loads[place] - quota).forEach(slot -> owners[slot] = NOBODY);
+                loads[place] = quota;
             }
         }
     }
 
-    private int lightest(long member) {
-        int found = -1;
-        long lightest = 0;
-        for (int slot = 0; slot < owners.length; slot++) {
-            if (owners[slot] == member) {
-                long weight = Rendezvous.weight(member, slot);
-                if (found < 0 || weight < lightest) {
-                    found = slot;
-                    lightest = weight;
-                }
-            }
-        }
-        return found;
+    private List<Integer> lightest(long member, int count) {
+        return IntStream.range(0, owners.length)
+                .filter(slot -> owners[slot] == member)
+                .boxed()
+                .sorted(Comparator.comparingLong(slot -> Rendezvous.weight(member, slot)))
+                .limit(count)
+                .toList();
     }
 
     private void assignFree() {

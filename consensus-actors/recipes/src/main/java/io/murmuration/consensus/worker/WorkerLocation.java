@@ -26,6 +26,7 @@ public final class WorkerLocation {
     private final String node;
     private final Listener listener;
     private long reported;
+    private long ended;
 
     /** @param node name of this node in queues */
     public WorkerLocation(String node, Listener listener) {
@@ -49,7 +50,8 @@ public final class WorkerLocation {
                 }
             }
         }
-        if (!held && reported != 0) {
+        if (!held && reported != ended) {
+            ended = reported;
             listener.nowhere(reported);
         }
     }

@@ -177,6 +177,7 @@ final class RegionSimulation {
         final Entity<Sent, Actor> entity;
         final String mailbox = "actor " + ++revision;
         String state = "running";
+        int delivered;
 
         Actor(Node node, Entity<Sent, Actor> entity) {
             this.node = node;
@@ -187,6 +188,7 @@ final class RegionSimulation {
             if (state.equals("ended")) {
                 return;
             }
+            delivered--;
             node.tell(() -> node.region.taken(entity, now));
             assertThat(handled.add(message)).as("%s is handled once", message).isTrue();
             assertThat(holders[entity.slot()]).as("the node of its slot").isEqualTo(node.number);
@@ -219,6 +221,7 @@ final class RegionSimulation {
 
     private final class Node implements Region.Effects<Sent, Integer, Actor> {
         final int number;
+        final Set<Integer> contacted = new LinkedHashSet<>();
         final Region<Sent, Integer, Actor> region;
 
         Node(int number, Region.Settings settings) {
@@ -241,6 +244,9 @@ final class RegionSimulation {
 
         @Override
         public void deliver(Actor actor, Envelope<Sent> message) {
+            assertThat(++actor.delivered)
+                    .as("messages that the next life must get again")
+                    .isLessThanOrEqualTo(Region.AHEAD);
             later(actor.mailbox, () -> actor.handle(message.content()));
         }
 
@@ -262,6 +268,10 @@ final class RegionSimulation {
 
         @Override
         public void transmit(Integer place, List<Envelope<Sent>> batch, boolean back) {
+            // Akka loses the first batch for a node that has restarted.
+            if (!back && contacted.add(place)) {
+                return;
+            }
             if (losing && random.nextInt(15) == 0) {
                 batch.stream().filter(each -> each.content() != null).forEach(each -> lost.add(each.content()));
                 return;

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
@@ -198,6 +200,41 @@ class EntitiesTest {
         assertThat(log).contains("child before", "stopped ann").doesNotContain("child after");
         assertThat(life("ann").entity().token()).isGreaterThan(old.entity().token());
         assertThat(at(old.node()).stats().slotsHere()).isBetween(10, 11);
+    }
+
+    @Test
+    void anActorThatWatchesLearnsOfNoEndAfterAPause() {
+        List<ActorRef<String>> watched = new ArrayList<>();
+        for (Node node : cluster.nodes()) {
+            node.coordination()
+                    .singleton(SingletonWorker.of(
+                            "watcher",
+                            String.class,
+                            token -> Behaviors.setup(context -> {
+                                watched.add(context.spawn(
+                                        Behaviors.<String>receiveMessage(any -> Behaviors.stopped()), "child"));
+                                context.watch(watched.get(watched.size() - 1));
+                                log.add(node.name());
+                                return Behaviors.receive(String.class)
+                                        .onSignal(Terminated.class, end -> {
+                                            log.add("end");
+                                            return Behaviors.same();
+                                        })
+                                        .build();
+                            })));
+        }
+        cluster.await("it runs", () -> !log.isEmpty());
+        Node first = cluster.nodes().stream()
+                .filter(node -> node.name().equals(log.get(0)))
+                .findAny()
+                .orElseThrow();
+        cluster.faults().pause(first);
+        watched.get(0).tell("stop");
+        cluster.await("it runs elsewhere", () -> log.size() == 2);
+        cluster.faults().resume(first);
+        cluster.time().advance(Duration.ofSeconds(2));
+
+        assertThat(log).doesNotContain("end");
     }
 
     @Test

@@ -150,7 +150,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
                     return this;
                 })
                 .onSignal(PostStop.class, signal -> {
-                    region.dropWaiting();
+                    slots.forEach(slot -> region.dropWaiting(slot.number));
                     drops.report();
                     return this;
                 })
@@ -191,7 +191,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
             region.tick(now);
         } else if (message instanceof SingletonProxyActor.Refuse refuse) {
             refusal = refuse.why();
-            region.dropWaiting();
+            slots.forEach(slot -> region.dropWaiting(slot.number));
         } else if (message instanceof SingletonProxyActor.Follow) {
             refusal = "";
         } else if (message instanceof Dropped dropped) {
@@ -203,12 +203,17 @@ final class RegionActor<M> extends AbstractBehavior<Object>
 
     private void onSend(Envelope<EntityMessage> envelope, long now) {
         plan.shared().unread().decrementAndGet();
-        String why = refusal.isEmpty() ? slots.get(envelope.slot()).unreachable : refusal;
+        String why = obstacle(envelope);
         if (why.isEmpty()) {
             region.send(envelope, now);
         } else {
             drops.drop(envelope, Failure.dropped(Reason.UNSUPPORTED, why));
         }
+    }
+
+    /** Returns why this node cannot send a message to its slot; empty if it can. */
+    private String obstacle(Envelope<EntityMessage> message) {
+        return refusal.isEmpty() ? slots.get(message.slot()).unreachable : refusal;
     }
 
     private void onBatch(Batch batch, long now) {
@@ -270,7 +275,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
     @Override
     public ActorRef<Object> start(Entity<EntityMessage, ActorRef<Object>> entity) {
         EntityGuard.Run run = Objects.requireNonNull(running.get(entity.slot()));
-        ActorRef<Object> actor = getContext().spawn(EntityGuard.create(run, entity), nameOf(entity.id()));
+        ActorRef<Object> actor = getContext().spawn(EntityGuard.create(run, entity), nameOf(entity.id()), type.props());
         getContext().watchWith(actor, entity);
         return actor;
     }
@@ -329,7 +334,8 @@ final class RegionActor<M> extends AbstractBehavior<Object>
                                 Reason.UNAVAILABLE,
                                 "the entity has stopped or failed before its first message;"
                                         + " a failure is in the log of node " + plan.node());
-                    case GIVEN_UP -> refusal.isEmpty() ? STOPPED : Failure.dropped(Reason.UNSUPPORTED, refusal);
+                    case GIVEN_UP ->
+                        obstacle(message).isEmpty() ? STOPPED : Failure.dropped(Reason.UNSUPPORTED, obstacle(message));
                 });
     }
 
@@ -371,10 +377,12 @@ final class RegionActor<M> extends AbstractBehavior<Object>
                 region.gone(number, stopped.token(), now);
             } else if (message instanceof SingletonProxyActor.Located<?> located) {
                 unreachable = located.unreachable();
-                if (!unreachable.isEmpty()) {
-                    wire.cannotReach(unreachable);
+                if (unreachable.isEmpty()) {
+                    region.located(number, located.token(), located.place().unsafeUpcast(), now);
+                } else {
+                    region.gone(number, located.token(), now);
+                    region.dropWaiting(number);
                 }
-                region.located(number, located.token(), located.place().unsafeUpcast(), now);
             }
         }
 

@@ -26,7 +26,6 @@ final class RegionWire {
     private final EntityDrops drops;
     private final String path;
     private final long maxBytes;
-    private String unreachable = "";
 
     RegionWire(ActorSystem<?> system, ActorRef<Object> region, EntityDrops drops) {
         this.system = system;
@@ -45,17 +44,9 @@ final class RegionWire {
         return resolver.resolveActorRef(batch.from());
     }
 
-    /** Sets why the dead letters stand for the place of a slot. */
-    void cannotReach(String why) {
-        unreachable = why;
-    }
-
     void transmit(ActorRef<Object> place, List<Envelope<EntityMessage>> envelopes, boolean back) {
         if (place.path().address().hasLocalScope()) {
-            // The dead letters, or a region that this node had before it was restarted.
-            if (place.equals(system.deadLetters()) && !unreachable.isEmpty()) {
-                envelopes.forEach(each -> drops.drop(each, Failure.dropped(Reason.UNSUPPORTED, unreachable)));
-            }
+            // A region that ran at this address before a restart.
             return;
         }
         List<Envelope<EntityMessage>> batch = new ArrayList<>(envelopes.size());

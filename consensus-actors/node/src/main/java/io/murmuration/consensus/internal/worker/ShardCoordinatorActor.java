@@ -27,9 +27,11 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,7 @@ final class ShardCoordinatorActor extends AbstractBehavior<Object> implements Le
     private final BitSet assigned = new BitSet();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final List<WorkerLocation> workerLocation = new ArrayList<>();
+    private final AtomicReference<@Nullable List<LockEntry>> unseen = new AtomicReference<>();
     private long[] holders;
     private long[] members = {};
     private Bytes published = Bytes.EMPTY;
@@ -117,8 +120,10 @@ final class ShardCoordinatorActor extends AbstractBehavior<Object> implements Le
         Kv kv = new Kv(plan.electionContext().store());
         Bytes prefix = LockKey.queue(LockSpace.ELECTIONS, WorkerNames.slots(plan.worker()));
         watches.add(ElectionWatch.of(kv, prefix, queues -> {
-            List<LockEntry> now = List.copyOf(queues);
-            self.tell(new RunInActor(() -> slotsSeen(now)));
+            // A look takes time for each slot, so only the latest of many changes gets one.
+            if (unseen.getAndSet(List.copyOf(queues)) == null) {
+                self.tell(new RunInActor(() -> slotsSeen(Objects.requireNonNull(unseen.getAndSet(null)))));
+            }
         }));
         watches.add(ElectionWatch.of(kv, Election.prefix(election), queue -> {
             List<LockEntry> now = List.copyOf(queue);

@@ -15,7 +15,8 @@ import java.util.Map;
 
 /**
  * Informs a proxy about messages that Akka's remoting has dropped, such as those that are larger
- * than its frames. Akka reports them only on its event stream.
+ * than its frames. Akka reports them only on its event stream. It also logs dropped replies of
+ * entities.
  */
 final class UndeliveredActor extends AbstractBehavior<Object> {
 
@@ -25,9 +26,13 @@ final class UndeliveredActor extends AbstractBehavior<Object> {
     /** This proxy has stopped. */
     private record Gone(ActorRef<Object> proxy) {}
 
+    /** Akka names the actor of an ask after the actor that is asked. */
+    private static final String ASK_OF_AN_ENTITY = "murmuration-entities-";
+
     static final String FRAME = "akka.remote.artery.advanced.maximum-frame-size";
 
     private final Map<ActorRef<Object>, ActorRef<?>> places = new LinkedHashMap<>();
+    private long replies;
 
     private UndeliveredActor(ActorContext<Object> context) {
         super(context);
@@ -64,6 +69,16 @@ final class UndeliveredActor extends AbstractBehavior<Object> {
 
     private Behavior<Object> onDropped(Dropped dropped) {
         ActorRef<?> recipient = Adapter.toTyped(dropped.recipient());
+        if (recipient.path().name().startsWith(ASK_OF_AN_ENTITY)
+                && recipient.path().parent().name().equals("temp")
+                && Long.bitCount(++replies) == 1) {
+            getContext()
+                    .getLog()
+                    .warn(
+                            "replies of entities dropped by Akka's remoting, their asks time out: total={} reason={}",
+                            replies,
+                            why(dropped));
+        }
         places.forEach((proxy, place) -> {
             if (place.equals(recipient)) {
                 proxy.tell(new SingletonProxyActor.Lost(why(dropped)));

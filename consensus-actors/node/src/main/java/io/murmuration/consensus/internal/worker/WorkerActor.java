@@ -175,10 +175,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
             Behavior<M> behavior = plan.behavior().apply(leadership.epoch());
             ActorRef<M> child = getContext()
                     .spawn(
-                            Behaviors.intercept(
-                                    () -> new LeadershipInterceptor<>(
-                                            plan.type(), leadership, () -> self.tell(new Rejected())),
-                                    behavior),
+                            LeadershipInterceptor.around(behavior, leadership, () -> self.tell(new Rejected())),
                             "run-" + run);
             getContext().watchWith(child, new RunEnded(run));
             workerMailbox.running(child);

@@ -7,7 +7,6 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
-import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityStats;
@@ -28,6 +27,7 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -67,6 +67,7 @@ public final class Workers {
     private final List<WorkerRuns> runs = new ArrayList<>();
     private @Nullable UnreachableNodes unreachable;
     private @Nullable ActorRef<Object> undelivered;
+    private Duration entityStopDeadline = Duration.ZERO;
     private volatile boolean stopping;
     private @Nullable CompletableFuture<Done> stopped;
 
@@ -290,6 +291,9 @@ public final class Workers {
     }
 
     private <M> Entities<M> begin(EntityType<M> type, String description) {
+        entityStopDeadline = Collections.max(
+                List.of(entityStopDeadline, Timing.bounded(type.settings().stopDeadline())));
+        undelivered();
         WorkerDescription described =
                 new WorkerDescription(electionContext, type.name(), description, this::isStopping);
         RegionActor.Shared<M> shared = RegionActor.Shared.of(type, ActorRefResolver.get(system));
@@ -365,9 +369,7 @@ public final class Workers {
                 LOG.warn("messages dropped: actor={} reason=the session of its worker may have expired", child);
             }
         };
-        Behavior<Object> any = behavior.unsafeCast();
-        return Behaviors.intercept(() -> new LeadershipInterceptor<>(Object.class, leadership, rejected), any)
-                .narrow();
+        return LeadershipInterceptor.around(behavior, leadership, rejected);
     }
 
     private ActorRef<Object> proxy(Behavior<Object> behavior) {
@@ -432,6 +434,11 @@ public final class Workers {
                 host.run();
             }
         };
+    }
+
+    /** Returns the longest time that the entities of a slot have to stop; zero without entities. */
+    public synchronized Duration entityStopDeadline() {
+        return entityStopDeadline;
     }
 
     private boolean isStopping() {
