@@ -1,6 +1,7 @@
 package io.murmuration.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,11 +21,14 @@ class ExamplesTest {
     Path folder;
 
     private List<String> run(String example) throws IOException, InterruptedException {
+        return run(List.of("bash", "run", example));
+    }
+
+    private List<String> run(List<String> words) throws IOException, InterruptedException {
         Path out = folder.resolve("out");
         Path errors = folder.resolve("errors");
-        ProcessBuilder command = new ProcessBuilder("bash", "run", example)
-                .redirectOutput(out.toFile())
-                .redirectError(errors.toFile());
+        ProcessBuilder command =
+                new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(errors.toFile());
         command.environment().put("EXAMPLES_CLASSPATH", System.getProperty("java.class.path"));
         Process process = command.start();
         try {
@@ -72,6 +76,33 @@ class ExamplesTest {
                         "Ann is booked under token N",
                         "Bob is booked under token N",
                         "Eve is refused: token N is stale");
+    }
+
+    @Test
+    void anAccountKeepsItsBalanceWhenItMoves() throws Exception {
+        assertAccounts(run("accounts"));
+    }
+
+    @Test
+    void theAccountsRunOnPostgresql() throws Exception {
+        // Debian's script runs a command beside a server of its own.
+        Path withServer = Path.of("/usr/bin/pg_virtualenv");
+        assumeTrue(Files.isExecutable(withServer), "PostgreSQL is not installed");
+        String url = "jdbc:postgresql://localhost:$PGPORT/postgres?user=$PGUSER&password=$PGPASSWORD";
+
+        assertAccounts(run(List.of(withServer.toString(), "-t", "bash", "-c", "bash run accounts \"" + url + "\"")));
+    }
+
+    private static void assertAccounts(List<String> lines) {
+        assertThat(lines)
+                .extracting(line -> line.replaceAll("alpha|beta|gamma", "NODE").replaceAll("(token.)\\d+", "$1N"))
+                .containsSequence(
+                        "bob books 20: Booked[balance=20, node=NODE, token=N]",
+                        "bob books -50: Declined[why=the balance is 20]",
+                        "ann books 100: Booked[balance=100, node=NODE, token=N]",
+                        "NODE has stopped",
+                        "ann books -30: Booked[balance=70, node=NODE, token=N]",
+                        "token N is refused");
     }
 
     @Test
