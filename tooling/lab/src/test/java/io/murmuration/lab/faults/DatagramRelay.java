@@ -9,6 +9,7 @@ import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
@@ -25,6 +26,7 @@ final class DatagramRelay implements AutoCloseable {
     private final List<byte[]> recorded = new CopyOnWriteArrayList<>();
     private final AtomicLong lost = new AtomicLong();
     private volatile int lossPercent;
+    private volatile Set<Integer> ignored = Set.of();
 
     /**
      * @param port where others send to
@@ -46,6 +48,11 @@ final class DatagramRelay implements AutoCloseable {
         lossPercent = percent;
     }
 
+    /** Loses all packets that come from these ports from now on. */
+    void ignore(Set<Integer> ports) {
+        ignored = ports;
+    }
+
     long lost() {
         return lost.get();
     }
@@ -64,6 +71,9 @@ final class DatagramRelay implements AutoCloseable {
             while (true) {
                 packet.setLength(packet.getData().length);
                 outside.receive(packet);
+                if (ignored.contains(packet.getPort())) {
+                    continue;
+                }
                 byte[] bytes = Arrays.copyOf(packet.getData(), packet.getLength());
                 if (recorded.size() < MAX_KEPT) {
                     recorded.add(bytes);

@@ -1,0 +1,214 @@
+package io.murmuration.lab.faults;
+
+import akka.Done;
+import akka.actor.AddressFromURIString;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.remote.RemoteActorRefProvider;
+import akka.remote.testkit.Blackhole;
+import akka.remote.testkit.Direction;
+import akka.remote.testkit.SetThrottle;
+import akka.remote.testkit.Unthrottled;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Murmuration;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.lab.faults.CounterEntity.Command;
+import io.murmuration.lab.faults.CounterEntity.Counted;
+import io.murmuration.lab.faults.CounterEntity.Rows;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * A transient instance that runs {@link CounterEntity} and sends it steps: fifty a second to the
+ * hot ids, and one to each id of the blocks that it takes from the database. It talks to {@link
+ * CountingEntitiesTest} through files in its working directory.
+ */
+final class CountingNode {
+
+    static final String SETTINGS = "node.conf";
+
+    /**
+     * Gets a line for each step that is sent, and one for its outcome: what, step, id, count, time.
+     */
+    static final String STEPS = "steps.csv";
+
+    /** Lists the ports of the nodes from which Akka's remoting is cut off. */
+    static final String CUT = "cut";
+
+    /** Gets the names of the voters. */
+    static final String VOTERS = "voters";
+
+    static final int BLOCK = 100;
+
+    private static final int SLOTS = 32;
+    private static final int MAX_ACTIVE = 5_000;
+    private static final Duration HOT_PATIENCE = Duration.ofSeconds(25);
+    private static final Duration COLD_PATIENCE = Duration.ofSeconds(3);
+
+    /** Takes blocks that nobody has tried before those that have failed. */
+    private static final String TAKE = "UPDATE block SET tries = tries + 1 WHERE number = (SELECT number FROM block"
+            + " ORDER BY tries, number LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING number";
+
+    private static final String FINISH = "DELETE FROM block WHERE number = ? RETURNING number";
+
+    private final Murmuration node;
+    private final OutputStream steps;
+    private final Rows rows;
+    private final Entities<Command> counters;
+    private final AtomicLong lastStep;
+    private final Map<Long, CompletableFuture<Boolean>> open = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private List<String> cut = List.of();
+    private int lastHot;
+    private boolean stopping;
+
+    private CountingNode(Murmuration node, String database, long firstStep) throws IOException {
+        this.node = node;
+        steps = new FileOutputStream(STEPS);
+        lastStep = new AtomicLong(firstStep);
+        rows = new Rows(database, node.name(), step -> note("fenced", step, -1, 0));
+        counters = node.coordination()
+                .entities(EntityType.of("counters", Command.class, SLOTS, entity -> CounterEntity.create(entity, rows))
+                        .withMaxActive(MAX_ACTIVE)
+                        .withStopMessage(new CounterEntity.Stop(), HOT_PATIENCE));
+    }
+
+    /** Arguments: the database, and the number after which its steps begin. */
+    public static void main(String[] arguments) throws Exception {
+        Murmuration node = Murmuration.start(ConfigFactory.parseFile(new File(SETTINGS)));
+        node.awaitCluster(Deployment.PATIENCE);
+        new CountingNode(node, arguments[0], Long.parseLong(arguments[1])).run();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the test fails if a task ends
+    private void run() {
+        CoordinatedShutdown.get(node.system())
+                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "last-steps", this::finish);
+        timer.scheduleWithFixedDelay(
+                () -> send(lastHot++ % CounterEntity.HOT_IDS, HOT_PATIENCE), 0, 20, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::followCut, 0, 100, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::tellVoters, 0, 500, TimeUnit.MILLISECONDS);
+        for (long block = rows.query(TAKE); block >= 0; block = rows.query(TAKE)) {
+            List<CompletableFuture<Boolean>> sent = new ArrayList<>();
+            for (int i = 0; i < BLOCK; i++) {
+                sent.add(send((int) block * BLOCK + i, COLD_PATIENCE));
+            }
+            if (sent.stream().filter(CompletableFuture::join).count() == BLOCK) {
+                rows.query(FINISH, block);
+            } else if (isStopping()) {
+                return;
+            }
+        }
+    }
+
+    private synchronized boolean isStopping() {
+        return stopping;
+    }
+
+    /** Like a service, it takes no more requests, and answers those that it has. */
+    private synchronized CompletableFuture<Done> finish() {
+        stopping = true;
+        return CompletableFuture.allOf(open.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> Done.getInstance());
+    }
+
+    /** Returns whether the step was acknowledged. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the removal cannot fail
+    private synchronized CompletableFuture<Boolean> send(int id, Duration patience) {
+        if (stopping) {
+            return CompletableFuture.completedFuture(false);
+        }
+        long step = lastStep.incrementAndGet();
+        note("sent", step, id, 0);
+        CompletableFuture<Boolean> done = counters.entity(Integer.toString(id))
+                .<Counted>ask(replyTo -> new CounterEntity.Step(step, replyTo), patience)
+                .handle((counted, failure) -> {
+                    String outcome = outcome(counted, failure);
+                    note(outcome, step, id, counted == null ? 0 : counted.count());
+                    return outcome.equals("acknowledged");
+                })
+                .toCompletableFuture();
+        open.put(step, done);
+        done.thenRun(() -> open.remove(step));
+        return done;
+    }
+
+    private static String outcome(Counted counted, Throwable failure) {
+        if (counted != null) {
+            return counted.count() == CounterEntity.REFUSED ? "not done" : "acknowledged";
+        }
+        return failure instanceof CoordinationException e && e.outcome() == Outcome.NOT_DONE ? "not done" : "unknown";
+    }
+
+    /** Writes without a buffer, so that SIGKILL loses nothing. */
+    private void note(String what, long step, int id, long count) {
+        String line = what + "," + step + "," + id + "," + count + "," + System.currentTimeMillis() + "\n";
+        try {
+            steps.write(line.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void followCut() {
+        try {
+            List<String> now = Files.readAllLines(Path.of(CUT));
+            if (!now.equals(cut)) {
+                cut.forEach(port -> throttle(port, false));
+                now.forEach(port -> throttle(port, true));
+                cut = now;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void throttle(String port, boolean lost) {
+        ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(node.system());
+        String own = classic.provider().getDefaultAddress().toString();
+        ((RemoteActorRefProvider) classic.provider())
+                .transport()
+                .managementCommand(new SetThrottle(
+                        AddressFromURIString.parse(own.replaceFirst("\\d+$", port)),
+                        Direction.bothDirection(),
+                        lost ? Blackhole.getInstance() : Unthrottled.getInstance()));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it asks again
+    private void tellVoters() {
+        node.coordination().admin().status().thenAccept(status -> {
+            try {
+                Files.writeString(
+                        Path.of(VOTERS),
+                        status.replicas().stream()
+                                .filter(replica -> !replica.role().equals("learner"))
+                                .map(replica -> replica.address().node())
+                                .sorted()
+                                .collect(Collectors.joining(" ")));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+}
