@@ -75,7 +75,7 @@ final class AkkaNode implements AutoCloseable {
                         Coordination.setup(CoordinationSettings.from(config), new InMemory())));
     }
 
-    private static Config manual() {
+    static Config manual() {
         try {
             Matcher block = MANUAL.matcher(Files.readString(Path.of("../..", "docs/guides/akka-cluster.md")));
             if (!block.find()) {

@@ -75,6 +75,13 @@ class ClusterFormationTest {
         until(() -> nodes.get(3).members().size() == 3 && keys() == 6);
     }
 
+    /** Akka's first seed node founds a cluster at each start, unless another seed answers. */
+    @Test
+    void theManualNamesAllThreeNodesAsSeeds() {
+        assertThat(AkkaNode.manual().resolve().getStringList("akka.cluster.seed-nodes"))
+                .hasSize(3);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             akka.remote.artery.untrusted-mode = on             | do not include murmuration-artery.conf

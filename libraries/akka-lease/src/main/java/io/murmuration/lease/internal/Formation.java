@@ -40,7 +40,10 @@ final class Formation {
     private static final Duration ROUND = Duration.ofSeconds(1);
     private static final CompletionStage<Void> NOTHING = CompletableFuture.completedStage(null);
 
-    /** A recorded member reads the records so seldom, and a node that waits warns so often. */
+    /**
+     * A recorded member reads the records so seldom, once the members have not changed for so long.
+     * A node that waits warns so often.
+     */
     private static final int SELDOM_ROUNDS = 30;
 
     /** A request to join has so long before a longer list of members replaces it. */
@@ -66,6 +69,11 @@ final class Formation {
     private List<UniqueAddress> asked = List.of();
     private boolean wasMember;
     private boolean done;
+    private Set<UniqueAddress> lastMembers = Set.of();
+    private long changedIn;
+
+    /** The live records when this member last found its own among them. */
+    private List<Entry> lastRecorded = List.of();
 
     /** The rounds in a row in which the store answered, and no recorded node showed life. */
     private long silentRounds;
@@ -137,14 +145,19 @@ final class Formation {
     }
 
     private CompletionStage<?> step() {
-        boolean isMember = node.members().contains(node.self());
+        Set<UniqueAddress> members = node.members();
+        if (!members.equals(lastMembers)) {
+            lastMembers = members;
+            changedIn = round;
+        }
+        boolean isMember = members.contains(node.self());
         if (node.hasEnded() || (wasMember && !isMember)) {
             return end();
         }
         wasMember = isMember;
         Session own = session;
         if (own != null && own.state() != SessionState.LOST) {
-            return round < nextRead ? NOTHING : look(own);
+            return round < nextRead && round - changedIn > SELDOM_ROUNDS ? NOTHING : look(own);
         }
         countAnew();
         if (waitsFor.isEmpty()) {
@@ -179,6 +192,9 @@ final class Formation {
         List<Entry> ended = those(others, entry -> hasEnded(entry) && !(isMember && entry.isLive()));
         if (!ended.isEmpty()) {
             return records.remove(ended).thenCompose(removed -> look(own));
+        }
+        if (isMember && wasRemoved(read, own)) {
+            return removed();
         }
         List<Entry> fellows = those(read.entries(), entry -> members.contains(entry.member()));
         if (isMember && !fellows.isEmpty()) {
@@ -229,6 +245,28 @@ final class Formation {
                 .filter(member -> member.id().equals(entry.node()));
     }
 
+    /**
+     * Returns whether the cluster has removed this member while it was paused or cut off: its
+     * session and its record are gone, but a record that stood beside it is unchanged. Akka does
+     * not always tell such a member, which would later get the lease and down all others.
+     */
+    private boolean wasRemoved(Listing read, Session own) {
+        return lastRecorded.stream().noneMatch(entry -> entry.session() == own.id())
+                && read.entries().stream().noneMatch(entry -> entry.member().equals(node.self()))
+                && !Collections.disjoint(lastRecorded, read.entries());
+    }
+
+    private CompletionStage<Void> removed() {
+        lastRecorded = List.of();
+        LOG.error(
+                "Akka's cluster has removed this node while it was paused or cut off: {}",
+                settings.recordOnly() ? "advice=restart it" : "action=this node downs itself");
+        if (!settings.recordOnly()) {
+            node.down();
+        }
+        return NOTHING;
+    }
+
     /** Renews the own record, and removes those of nodes that the cluster no longer has. */
     private CompletionStage<?> stayRecorded(
             Listing read, List<Entry> fellows, Set<UniqueAddress> members, Session own) {
@@ -236,6 +274,7 @@ final class Formation {
         if (fellows.stream().noneMatch(entry -> entry.session() == own.id())) {
             return records.addBeside(fellows.get(0), membership.self(), own);
         }
+        lastRecorded = those(read.entries(), Entry::isLive);
         if (!waitsFor.isEmpty()) {
             waitsFor = "";
             LOG.info(

@@ -274,6 +274,45 @@ class FormationTest {
     }
 
     @Test
+    void aMemberThatWasRemovedDuringItsPauseDownsItself() {
+        ModelNode first = founder(1);
+        ModelNode second = start(2);
+        formOneCluster(first, second);
+        pass(35);
+        cluster.faults().pause(second.node);
+        pass(15);
+        second.members = new HashSet<>(second.members);
+        first.members.remove(second.self);
+        pass(2);
+        assertThat(keys()).containsExactly("1/kept", "1/live");
+
+        cluster.faults().resume(second.node);
+        pass(5);
+
+        assertThat(second.downed).isTrue();
+        assertThat(first.downed).isFalse();
+        assertThat(keys()).containsExactly("1/kept", "1/live");
+    }
+
+    @Test
+    void aMemberThatLostOnlyItsSessionOrOnlyItsRecordStays() {
+        ModelNode first = founder(1);
+        ModelNode second = start(2);
+        formOneCluster(first, second);
+        cluster.faults().pause(second.node);
+        pass(15);
+        cluster.faults().resume(second.node);
+        pass(5);
+
+        cluster.await(first.node.coordination().kv().delete(KeyRange.prefix(Bytes.of(PREFIX + "tcp/shop/[::1]:2#"))));
+        assertThat(keys()).hasSize(2);
+        pass(35);
+
+        assertThat(second.downed).isFalse();
+        assertThat(keys()).containsExactly("1/kept", "1/live", "2/kept", "2/live");
+    }
+
+    @Test
     void aDownedNodeRemovesItsRecordAndFoundsNothing() {
         ModelNode first = founder(1);
 
