@@ -29,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MurmurationTest(nodes = 3)
@@ -235,6 +236,24 @@ class EntitiesTest {
         cluster.time().advance(Duration.ofSeconds(2));
 
         assertThat(log).doesNotContain("end");
+    }
+
+    @Test
+    @Tag("slow")
+    void moreSlotsThanANodeAsksForAtOnceAllFindANode() {
+        EntityType<String> many = EntityType.of("many", String.class, 600, entity -> Behaviors.ignore());
+        List<Entities<String>> all = cluster.nodes().stream()
+                .map(node -> node.coordination().entities(many))
+                .toList();
+
+        cluster.await(
+                "each has its share",
+                () -> all.stream().allMatch(each -> each.stats().slotsHere() == 200));
+        cluster.faults().crash(cluster.node(3));
+        cluster.await(
+                "two have all",
+                () -> all.get(0).stats().slotsHere() == 300
+                        && all.get(0).stats().slotsUnplaced() == 0);
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.murmuration.consensus.internal.election.LeaderElector.RunInActor;
 import io.murmuration.consensus.internal.lock.ElectionWatch;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
+import io.murmuration.consensus.worker.ShardAllocation;
 import io.murmuration.consensus.worker.SlotPlan;
 import io.murmuration.consensus.worker.SlotPlanner;
 import io.murmuration.consensus.worker.WorkerLocation;
@@ -77,6 +78,12 @@ final class ShardCoordinatorActor extends AbstractBehavior<Object> implements Le
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final long PATIENCE = Duration.ofSeconds(10).toNanos();
 
+    /**
+     * A node asks for so many free slots at a time. Thousands would delay the renewal of its
+     * session.
+     */
+    private static final int ASKED_AT_ONCE = 128;
+
     static Behavior<Object> create(Plan plan) {
         return Behaviors.setup(
                 context -> Behaviors.withTimers(timers -> new ShardCoordinatorActor(context, timers, plan)));
@@ -94,6 +101,7 @@ final class ShardCoordinatorActor extends AbstractBehavior<Object> implements Le
     private long[] members = {};
     private Bytes published = Bytes.EMPTY;
     private boolean slotsRead;
+    private boolean deferred;
     private boolean leaving;
     private @Nullable SlotPlanner planner;
     private boolean leads;
@@ -180,6 +188,9 @@ final class ShardCoordinatorActor extends AbstractBehavior<Object> implements Le
         holders = next;
         slotsRead = true;
         look();
+        if (deferred) {
+            follow();
+        }
     }
 
     private void membersSeen(Collection<LockEntry> queue) {
@@ -234,9 +245,15 @@ final class ShardCoordinatorActor extends AbstractBehavior<Object> implements Le
             LOG.error("slot assignment not readable: worker={} reason={}", plan.worker(), e.getMessage());
             return;
         }
+        long asked = assigned.stream()
+                .filter(slot -> holders[slot] == ShardAllocation.NOBODY && owners[slot] == self)
+                .count();
+        deferred = false;
         for (int slot = 0; slot < owners.length; slot++) {
             boolean isOwn = self != 0 && owners[slot] == self;
-            if (isOwn != assigned.get(slot)) {
+            if (isOwn && !assigned.get(slot) && holders[slot] == ShardAllocation.NOBODY && ++asked > ASKED_AT_ONCE) {
+                deferred = true;
+            } else if (isOwn != assigned.get(slot)) {
                 assigned.set(slot, isOwn);
                 hosts.computeIfAbsent(slot, plan.hosts()::apply)
                         .accept(

@@ -53,8 +53,8 @@ public final class Workers {
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
     private static final Duration ENDING = Duration.ofMillis(500);
 
-    /** So many slots of entities move at once, or an eighth of all. */
-    private static final int MOVES = 4;
+    /** So many slots of entities move at once. */
+    private static final int MOVES = 32;
 
     private final ActorSystem<?> system;
     private final LeaderElector.Context electionContext;
@@ -306,7 +306,7 @@ public final class Workers {
                 described.context(),
                 type.name(),
                 type.slots(),
-                Math.max(MOVES, type.slots() / 8),
+                MOVES,
                 type.settings(),
                 node(),
                 slots,
