@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
             RecipeCommand.Counter.class,
             LimitCommand.class,
             SingletonCommand.class,
+            EntitiesCommand.class,
             ConfigWatchersCommand.class,
             MemoryCommand.class,
             LargeCommand.class,

@@ -14,28 +14,28 @@ import java.util.concurrent.TimeoutException;
  * as the response to each, until the input ends. A command that fails is answered by {@code error}
  * and the reason.
  */
-final class Answering {
+public final class Answering {
 
     private Answering() {}
 
     /** Executes a command, given as words. */
     @FunctionalInterface
-    interface Commands {
+    public interface Commands {
         String answer(List<String> words) throws InterruptedException, ExecutionException, TimeoutException;
     }
 
     /** Keeps the standard output for responses, because libraries may print. */
-    static PrintStream ownOutput() {
+    public static PrintStream ownOutput() {
         PrintStream answers = System.out;
         System.setOut(System.err);
         return answers;
     }
 
-    static BufferedReader input() {
+    public static BufferedReader input() {
         return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     }
 
-    static void serve(BufferedReader lines, PrintStream answers, Commands commands)
+    public static void serve(BufferedReader lines, PrintStream answers, Commands commands)
             throws IOException, InterruptedException {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             answers.println(answer(List.of(line.strip().split(" +", -1)), commands));
@@ -54,7 +54,7 @@ final class Answering {
         }
     }
 
-    static String unknown(List<String> words) {
+    public static String unknown(List<String> words) {
         return "error no such command: " + words;
     }
 }

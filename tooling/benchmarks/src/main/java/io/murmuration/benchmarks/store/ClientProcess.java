@@ -86,6 +86,13 @@ final class ClientProcess {
                 .findFirst();
     }
 
+    /** Returns the numbers of an answer that repeats the first word of its command. */
+    List<Double> numbers(String command, Duration within) throws IOException, InterruptedException {
+        return words(ask(command, within), command.split(" ", 2)[0])
+                .map(Double::valueOf)
+                .toList();
+    }
+
     private static Stream<String> words(String answer, String first) throws IOException {
         List<String> words = List.of(answer.split(" ", -1));
         if (!words.get(0).equals(first)) {

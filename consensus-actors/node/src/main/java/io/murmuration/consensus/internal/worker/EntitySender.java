@@ -85,17 +85,21 @@ public final class EntitySender<M> {
                         },
                         Timing.bounded(timeout),
                         system.scheduler())
-                .whenComplete((answer, failure) -> {
-                    if (answer instanceof Failure dropped) {
-                        reply.completeExceptionally(dropped.exception(describe(id)));
-                    } else if (failure != null) {
-                        reply.completeExceptionally(explained(failure, id, timeout));
-                    } else {
-                        @SuppressWarnings("unchecked") // only an address for this type was given out
-                        R typed = (R) answer;
-                        reply.complete(typed);
-                    }
-                });
+                // Without an executor, Akka's future takes the common pool: on two processors, a
+                // new thread.
+                .whenCompleteAsync(
+                        (answer, failure) -> {
+                            if (answer instanceof Failure dropped) {
+                                reply.completeExceptionally(dropped.exception(describe(id)));
+                            } else if (failure != null) {
+                                reply.completeExceptionally(explained(failure, id, timeout));
+                            } else {
+                                @SuppressWarnings("unchecked") // only an address for this type was given out
+                                R typed = (R) answer;
+                                reply.complete(typed);
+                            }
+                        },
+                        system.executionContext());
         return reply;
     }
 

@@ -1,5 +1,6 @@
 /**
  * Members of Akka Cluster, to measure how soon they learn of each other, and their idle traffic.
+ * {@link io.murmuration.benchmarks.peers.akka.AkkaEntities} adds sharding and a singleton.
  *
  * <p>Threads: those of Akka Cluster.
  *
