@@ -62,6 +62,10 @@ record MembershipNode(
                 system.systemActorOf(GroupsActor.create(membership), "murmuration-groups", Props.empty());
         ActorRef<WatchActor.Command> watch =
                 system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, Props.empty());
+        if (system.address().hasGlobalScope()) {
+            subscriptions.tell(
+                    new SubscriptionsActor.Listen(new ListenerActor.Gate(new RestartedPeers(system), Runnable::run)));
+        }
         leaveOnShutdown(system, settings, membership.narrow());
         return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);
     }
