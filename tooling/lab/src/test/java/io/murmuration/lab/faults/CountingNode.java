@@ -112,7 +112,8 @@ final class CountingNode {
         for (long block = rows.query(TAKE); block >= 0; block = rows.query(TAKE)) {
             List<CompletableFuture<Boolean>> sent = new ArrayList<>();
             for (int i = 0; i < BLOCK; i++) {
-                sent.add(send((int) block * BLOCK + i, COLD_PATIENCE));
+                int id = (int) block * BLOCK + i;
+                sent.add(send(id, id < CounterEntity.HOT_IDS ? HOT_PATIENCE : COLD_PATIENCE));
             }
             if (sent.stream().filter(CompletableFuture::join).count() == BLOCK) {
                 rows.query(FINISH, block);
