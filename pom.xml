@@ -366,8 +366,8 @@
           <reuseForks>true</reuseForks>
           <trimStackTrace>false</trimStackTrace>
           <!-- Tests start tasks that block with CompletableFuture.runAsync. From Java 25 on these always share the common pool,
-               which has a single thread on two processors. -->
-          <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} -XX:ReservedCodeCacheSize=240m ${test.jvm.heap} -XX:+UseSerialGC -Xshare:auto -Dakka.logger-startup-timeout=60s -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm.newer}</argLine>
+               which has a single thread on two processors. Fifty JVMs load the same libraries: they do not verify them. -->
+          <argLine>-XX:TieredStopAtLevel=${test.jvm.tier} -XX:ReservedCodeCacheSize=240m ${test.jvm.heap} -XX:+UseSerialGC -XX:MetaspaceSize=192m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xshare:auto -Dakka.logger-startup-timeout=60s -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm.newer}</argLine>
           <!-- Tests of a class with real nodes may run at once, as they wait most of the time: @Execution(CONCURRENT). -->
           <properties>
             <configurationParameters>

@@ -14,12 +14,14 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Real nodes in one process, over real sockets; every wait is for a line on a screen. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ChatNodesTest {
 
     private record Person(RecordingScreen screen, ChatNode node) {

@@ -29,10 +29,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** A node that is told to stop waits for the code that it runs. */
+@Tag("slow")
 class ShutdownTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * format.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class StoredDirectoryTest {
 
     private static final String ADVICE = "A directory that a released version wrote is not read as it was written:"

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @MurmurationTest(nodes = 3)
 @Timeout(120)
+@Tag("slow")
 class SagaTest {
 
     private static final int NONE_REFUSES = 3;
@@ -185,7 +186,6 @@ class SagaTest {
 
     /** All trips share two crashes: of the leader of the store, and of a follower. */
     @Test
-    @Tag("slow")
     void eachEffectHappensOnceWhereverAWorkerAndItsSuccessorAreKilled() throws SQLException {
         Map<String, List<Integer>> kills = new LinkedHashMap<>();
         for (int refusing = 0; refusing <= NONE_REFUSES; refusing++) {

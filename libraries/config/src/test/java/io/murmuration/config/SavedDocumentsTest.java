@@ -12,10 +12,12 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Documents as editors and shells save them. */
 @MurmurationTest(nodes = 1)
+@Tag("slow")
 class SavedDocumentsTest {
 
     private static final String TEXT = "{\"max\": 3,\r\n\"colour\": \"gr\u00fcn\"}\r\n";

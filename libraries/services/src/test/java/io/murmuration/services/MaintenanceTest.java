@@ -18,9 +18,11 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MurmurationTest(nodes = 3)
+@Tag("slow")
 class MaintenanceTest {
 
     private static final ServiceDefinition BILLING = ServiceDefinition.of("billing", 8080);

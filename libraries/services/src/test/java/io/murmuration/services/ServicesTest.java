@@ -31,9 +31,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MurmurationTest(nodes = 3)
+@Tag("slow")
 class ServicesTest {
 
     private static final ServiceDefinition BILLING = ServiceDefinition.of("billing", 8080);

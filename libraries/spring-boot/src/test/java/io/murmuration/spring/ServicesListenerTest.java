@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -31,6 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** An application is in rotation only while its servers listen. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ServicesListenerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

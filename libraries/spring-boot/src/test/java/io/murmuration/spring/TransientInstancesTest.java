@@ -35,6 +35,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
 
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class TransientInstancesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -99,7 +100,6 @@ class TransientInstancesTest {
     }
 
     @Test
-    @Tag("slow")
     void springWaitsForTheFinalBackupOfAnInstanceWithoutNameAndDirectory(@TempDir Path folder) throws IOException {
         Path yaml = Files.writeString(folder.resolve("application.yml"), """
                 murmuration.consensus:

@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random and damaged bytes cause no exception and no large allocation, and decoded packets can be
  * encoded again.
  */
+@Tag("slow")
 class PacketCodecFuzzTest {
 
     /** Ten times the size of the largest packet, since the first one loads classes. */

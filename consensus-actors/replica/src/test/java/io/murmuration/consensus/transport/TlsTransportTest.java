@@ -11,9 +11,11 @@ import io.murmuration.security.key.Keys;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections with TLS do all that others do, and tell who may not connect why. */
+@Tag("slow")
 class TlsTransportTest extends SocketTransportTest {
 
     private static final Authority FLOCK = newAuthority("flock");

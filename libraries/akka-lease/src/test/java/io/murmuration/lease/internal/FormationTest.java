@@ -21,10 +21,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Formation on a real store in virtual time, with a model of Akka's cluster. */
 @MurmurationTest(nodes = 3)
+@Tag("slow")
 class FormationTest {
 
     private static final String PREFIX = "murmuration/cluster-formation/";

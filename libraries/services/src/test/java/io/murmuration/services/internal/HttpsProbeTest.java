@@ -24,12 +24,14 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks of a server with a self-signed certificate for {@code billing.example.com}. */
 @Timeout(120)
+@Tag("slow")
 class HttpsProbeTest {
 
     private static final String PASSWORD = "changeit";

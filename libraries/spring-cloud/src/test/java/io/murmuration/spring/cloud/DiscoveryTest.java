@@ -49,6 +49,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
+@Tag("slow")
 class DiscoveryTest {
 
     private static final String OWN = "spring.cloud.murmuration.discovery.";
@@ -94,7 +95,6 @@ class DiscoveryTest {
     }
 
     @Test
-    @Tag("slow")
     void anApplicationIsFoundUnderItsNameUntilItIsOutOfService() {
         try (ConfigurableApplicationContext context = CloudApplications.start(
                 Orders.class,

@@ -27,6 +27,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
+@Tag("slow")
 class RefreshTest {
 
     private static final String IMPORT = "spring.config.import=murmuration:";
@@ -130,7 +131,6 @@ class RefreshTest {
     }
 
     @Test
-    @Tag("slow")
     void aRefreshKeepsTheValuesAfterTheNodeHasStopped() {
         try (ConfigurableApplicationContext context = CloudApplications.start(Early.class, IMPORT)) {
             eventually(() -> assertThat(context.getBean(Colour.class).get()).isEqualTo("red"));

@@ -48,11 +48,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands against a real cluster of one node. */
+@Tag("slow")
 class AgreeingNodeTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -31,11 +31,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands of configuration against a real cluster of one node. */
+@Tag("slow")
 class ConfigCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -31,11 +31,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands with a service that has switched its endpoint on, and with a client. */
+@Tag("slow")
 class EmbeddedNodeTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -32,11 +32,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Nodes with files that the command {@code keys} has made, and what they refuse. */
+@Tag("slow")
 class SecuredNodesTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands of services against a real cluster of one node. */
+@Tag("slow")
 class ServiceCommandTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);
@@ -367,7 +368,6 @@ class ServiceCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void aSilentNodeDoesNotCostTheInstanceItsPlace() throws Exception {
         Path end = folder.resolve("end-of-patient");
         String port = freePort();

@@ -27,11 +27,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Events, queries and round trips with keys: alpha has the store, beta only gossips. */
+@Tag("slow")
 class TopicCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -19,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A program that uses the management endpoint of an earlier release works with this one. */
 @ExtendWith(LoneNode.Resolver.class)
+@Tag("slow")
 class HttpTest {
 
     private final Set<String> today = new ConcurrentSkipListSet<>();

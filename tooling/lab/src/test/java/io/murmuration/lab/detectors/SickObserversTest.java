@@ -2,9 +2,11 @@ package io.murmuration.lab.detectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that is starved or deaf neither hides a crash nor kills a member. */
+@Tag("slow")
 class SickObserversTest {
 
     private static Outcome play(Scenario scenario) {

@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes share out the feeds that they poll, without agreement. */
 @MurmurationTest(nodes = 3)
+@Tag("slow")
 class LeaderByKeyTest {
 
     private static final List<String> FEEDS =

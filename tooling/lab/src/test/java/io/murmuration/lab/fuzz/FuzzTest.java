@@ -32,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
  * murmuration.fuzz.inputs} sets their number instead, and {@code murmuration.fuzz.seed} the first
  * seed.
  */
+@Tag("slow")
 class FuzzTest {
 
     private static final int INPUTS = Integer.getInteger("murmuration.fuzz.inputs", 0);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Incidents in virtual time, and what a replay of their records says. */
+@Tag("slow")
 class IncidentsTest {
 
     @TempDir

@@ -28,10 +28,12 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What users may do, in a cluster of three nodes. */
 @MurmurationTest(nodes = 3)
+@Tag("slow")
 class RightsTest {
 
     private Coordination node;

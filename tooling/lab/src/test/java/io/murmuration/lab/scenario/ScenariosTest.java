@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every scenario, with few runs; all runs of the longest with {@code -DexcludedGroups=none}. */
+@Tag("slow")
 class ScenariosTest {
 
     private static final long SEED = 1;

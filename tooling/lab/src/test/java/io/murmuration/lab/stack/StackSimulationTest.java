@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * The whole stack while all goes wrong that may. More seeds with {@code -Dmurmuration.seeds=5000},
  * or with {@code murmuration simulate stack}. Each turn of continuous integration has its own.
  */
+@Tag("slow")
 class StackSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new StackSeeds();
@@ -37,7 +38,6 @@ class StackSimulationTest {
     }
 
     @Test
-    @Tag("slow")
     void aGrantThatArrivesAfterAFirewallHasEndedItsSessionIsOnlyAToken() {
         for (long seed : List.of(2_204L, 2_600L, 3_160L, 3_764L, 3_936L)) {
             assertThat(SIMULATOR.run(seed).message()).as("seed %d", seed).isEmpty();

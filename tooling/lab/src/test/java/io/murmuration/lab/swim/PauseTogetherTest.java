@@ -6,6 +6,7 @@ import io.murmuration.membership.member.MembershipEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * dead, as long as it sleeps: its silence began with the last probe before the pause, over a second
  * earlier if observers sleep too.
  */
+@Tag("slow")
 class PauseTogetherTest {
 
     private static final int NODES = 16;

@@ -28,9 +28,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The majority is lost, and an admin recovers the store at a node that runs. */
+@Tag("slow")
 class RunningRecoveryTest {
 
     private static final String COMMAND = "`murmuration raft recover --force`";

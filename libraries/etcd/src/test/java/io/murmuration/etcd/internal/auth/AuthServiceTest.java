@@ -50,9 +50,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes without keys. Most passwords are empty, which takes no slow hash. */
+@Tag("slow")
 class AuthServiceTest {
 
     private static final String AUTH = "etcdserverpb.Auth/";

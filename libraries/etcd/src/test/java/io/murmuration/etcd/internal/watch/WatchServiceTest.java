@@ -23,9 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tests share a cluster, and each has keys of its own. */
+@Tag("slow")
 class WatchServiceTest {
 
     private static Cluster cluster;

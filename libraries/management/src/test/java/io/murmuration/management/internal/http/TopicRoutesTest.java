@@ -17,10 +17,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node shows of topics, caches, shared state, counters and rate limits. */
+@Tag("slow")
 class TopicRoutesTest {
 
     @RegisterExtension
