@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -49,6 +50,8 @@ final class ChatNode {
      *     which
      */
     static ChatNode start(ChatSettings settings, Screen screen) {
+        // An actor system that fails while it starts can hold up the end of the process.
+        MembershipSettings.from(settings.toConfig());
         AtomicBoolean superseded = new AtomicBoolean();
         ActorSystem<ChatActor.Command> system = ActorSystem.create(
                 ChatActor.create(settings, screen, superseded), "murmuration-chat", settings.toConfig());

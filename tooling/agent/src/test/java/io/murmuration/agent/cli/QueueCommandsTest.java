@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -46,6 +47,7 @@ import picocli.CommandLine;
 /**
  * The commands of queues, barriers, latches, numbers and jobs against a real cluster of one node.
  */
+@Tag("slow")
 class QueueCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);
