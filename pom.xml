@@ -48,6 +48,7 @@
     <module>libraries/spring-cloud</module>
     <module>libraries/bucket4j</module>
     <module>libraries/etcd</module>
+    <module>libraries/zookeeper</module>
     <module>tooling/testkit</module>
     <module>sample-app</module>
     <module>examples</module>
@@ -146,6 +147,7 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-cloud</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sample-app</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-agent</artifactId><version>${project.version}</version></dependency>
@@ -243,6 +245,7 @@
               <sourceFileInclude>io/murmuration/micrometer/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/bucket4j/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/etcd/*.java</sourceFileInclude>
+              <sourceFileInclude>io/murmuration/zookeeper/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/spring/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/spring/cloud/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/testkit/cluster/*.java</sourceFileInclude>
@@ -294,6 +297,7 @@
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-services</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-management</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
+                  <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-boot</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><version>${project.version}</version></dependency>
                 </additionalDependencies>

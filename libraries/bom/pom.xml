@@ -37,6 +37,7 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-cloud</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

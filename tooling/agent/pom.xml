@@ -21,6 +21,7 @@
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-services</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-management</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sample-app</artifactId></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId></dependency>
     <!-- In lib/etcd, and not in the manifest: the launcher adds these jars for `node` with the option etcd only. -->
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><scope>provided</scope></dependency>
     <!-- For `mvnw test`, which takes the classes of that module, and not its jar with these inside. -->

@@ -62,9 +62,28 @@ public final class Kv {
         return new Kv(groupClient.within(deadline));
     }
 
+    /**
+     * Returns this store with an order of its own: its calls take effect and complete in the order
+     * in which they were made, also if the caller does not wait for them. Its reads are
+     * linearizable. Watches are not part of the order.
+     *
+     * <p>After a write has failed without an answer of the store, by its deadline for example, all
+     * later writes of this object fail. Call this method again to go on. Writes fail with {@link
+     * Reason#UNSUPPORTED} or {@link Reason#MALFORMED} while the cluster has nodes of a release
+     * without this method.
+     */
+    public Kv inOrder() {
+        return new Kv(groupClient.inOrder());
+    }
+
     /** Returns the calls that wait for their results. */
     public BlockingKv blocking() {
         return new BlockingKv(this);
+    }
+
+    @InternalApi
+    public GroupClient client() {
+        return groupClient;
     }
 
     @InternalApi
@@ -210,10 +229,7 @@ public final class Kv {
 
     /** Reads a range. */
     public CompletionStage<Reading> find(Op.Range range, ReadMode mode) {
-        return groupClient.send(
-                () -> StoreCodec.encode(range),
-                (core, query, deadline, now) -> core.query(mode, query, deadline, now),
-                Kv::reading);
+        return groupClient.read(mode, () -> StoreCodec.encode(range), Kv::reading);
     }
 
     private static Reading reading(Response.Done done) {

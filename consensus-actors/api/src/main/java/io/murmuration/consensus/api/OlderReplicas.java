@@ -10,8 +10,10 @@ public final class OlderReplicas {
 
     /** Returns what to do if a replica does not know the command, otherwise the same message. */
     public static String explain(String message) {
-        // What milestone 1 and milestone 2 answer.
-        return (message.contains(" of unknown kind ") && message.endsWith(": is its sender a newer release?"))
+        // What all milestones answer to a command in order, and the first two to an unknown one.
+        return (message.startsWith("invalid sequence ") && message.contains("(acknowledged below -"))
+                        || (message.contains(" of unknown kind ")
+                                && message.endsWith(": is its sender a newer release?"))
                         || (message.startsWith("unknown kind of ")
                                 && message.endsWith("; the sender may run a newer release"))
                 ? "the nodes of this cluster do not know this command yet: upgrade all of them first, then retry"

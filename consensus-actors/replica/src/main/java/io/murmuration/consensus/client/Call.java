@@ -169,6 +169,13 @@ abstract sealed class Call {
         /** Its sequence number in the session; 0 before it has one. */
         long sequence;
 
+        /** Null if other commands may overtake it, and it them. */
+        @Nullable
+        Order order;
+
+        /** Whether it waits until the commands before it are finished or sent again. */
+        boolean held;
+
         Command(long id, byte[] command, @Nullable ClientSession session, long deadlineNanos, long nowNanos) {
             super(id, Route.LEADER, deadlineNanos);
             this.command = command;
@@ -189,7 +196,7 @@ abstract sealed class Call {
             ClientSession mine = session;
             return mine == null
                     ? new Request.Command(requestId, 0, 0, 0, command)
-                    : new Request.Command(requestId, mine.id, sequence, mine.ackedBelow(), command);
+                    : new Request.Command(requestId, mine.id, sequence, mine.ackedBelow(), command, order != null);
         }
 
         @Override

@@ -81,6 +81,24 @@ public final class ClientCore {
         return runOwn(begin(nowNanos), command, deadlineNanos, nowNanos);
     }
 
+    /** Does the same for a command that is applied only after the earlier ones of an order. */
+    public long command(Order order, byte[] command, long deadlineNanos, long nowNanos) {
+        long id = begin(nowNanos);
+        CoordinationException why = id == refusedCall ? refusal : order.refusal();
+        if (why != null) {
+            order.failed(why);
+            refusedCall = id;
+            refusal = why;
+            return id;
+        }
+        ClientSession session = sessions.own(nowNanos);
+        Call.Command call = new Call.Command(id, command, session, deadlineNanos, nowNanos);
+        call.order = order;
+        order.pending.add(call);
+        sessions.command(call, session, nowNanos);
+        return id;
+    }
+
     /**
      * Like {@link #command(byte[], long, long)}, for a command that releases something. Such
      * commands, and closing a session, have a limit of their own, since other pending calls may
@@ -468,6 +486,8 @@ public final class ClientCore {
                 watches.refused(watch, why);
             } else if (call instanceof Call.KeepAlive keepAlive) {
                 sessions.keepAliveRejected(keepAlive);
+            } else if (session != null && why.message().equals(Failed.OUT_OF_ORDER)) {
+                sessions.overtook((Call.Command) call, session, nowNanos);
             } else if (ended && session != null && sessions.find(session.id) == session) {
                 sessions.ended(session, nowNanos);
             } else if (ended && call.maybeExecuted && call.request() instanceof Request.CloseSession) {
@@ -492,6 +512,9 @@ public final class ClientCore {
         private void fail(Call call, CoordinationException why, long nowNanos) {
             requestRetrier.remove(call);
             effects.failed(call.id, why);
+            if (call instanceof Call.Command command) {
+                sessions.failBehind(command, why);
+            }
             commandFinished(call, why.outcome(), nowNanos);
         }
     }

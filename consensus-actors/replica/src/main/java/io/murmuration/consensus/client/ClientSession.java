@@ -41,6 +41,7 @@ final class ClientSession {
     private long nextSequence = 1;
     private long ackedBelow = 1;
     private long windowBytes;
+    private int held;
 
     ClientSession(long id, long ttlMillis, boolean own) {
         this.id = id;
@@ -85,8 +86,20 @@ final class ClientSession {
         return window[(int) sequence & window.length - 1];
     }
 
+    /** Sets whether a command of the window waits for those before it. */
+    void hold(Call.Command call, boolean waits) {
+        held += (waits ? 1 : 0) - (call.held ? 1 : 0);
+        call.held = waits;
+    }
+
+    /** Returns whether any command waits for those before it. */
+    boolean holdsAny() {
+        return held > 0;
+    }
+
     /** Removes a command that was answered or failed, and will not be retried. */
     void release(Call.Command call) {
+        hold(call, false);
         if (call.sequence == 0) {
             return;
         }

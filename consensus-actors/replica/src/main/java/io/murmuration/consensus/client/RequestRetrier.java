@@ -302,7 +302,10 @@ final class RequestRetrier {
             call.maybeExecuted = true;
         }
         boolean over = why.outcome() == Outcome.DONE || (call.mayBeDone() && !call.isRepeatable());
-        if (over || isLeaseTooMany(call, why) || !isRetryable(call, from, why.reason())) {
+        if (over
+                || why.message().equals(Failed.OUT_OF_ORDER)
+                || isLeaseTooMany(call, why)
+                || !isRetryable(call, from, why.reason())) {
             owner.refused(call, why, nowNanos);
             return;
         }

@@ -9,6 +9,7 @@ import io.murmuration.consensus.session.IdMap;
 import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.session.SessionValidity;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -108,13 +109,70 @@ final class Sessions {
         while (session.hasRoom() && session.waiting.first() instanceof Call.Command first) {
             first.queue.leave();
             session.number(first);
-            requestRetrier.sendOrWait(first, nowNanos);
+            if (first.order != null && session.holdsAny()) {
+                session.hold(first, true);
+            } else {
+                requestRetrier.sendOrWait(first, nowNanos);
+            }
+        }
+    }
+
+    /** Holds a command that the group has refused, because one before it was not done. */
+    void overtook(Call.Command call, ClientSession session, long nowNanos) {
+        requestRetrier.detach(call);
+        requestRetrier.waitForDeadline(call);
+        session.hold(call, true);
+        sendHeld(session, nowNanos);
+    }
+
+    /**
+     * Sends held commands again, as soon as the oldest unfinished one is among them. It stops at a
+     * command in order that is under way: that one is refused, and so would all behind it be.
+     */
+    private void sendHeld(ClientSession session, long nowNanos) {
+        Call.Command first = session.holdsAny() ? session.at(session.ackedBelow()) : null;
+        if (first == null || !first.held) {
+            return;
+        }
+        for (long sequence = first.sequence; sequence < session.nextSequence(); sequence++) {
+            Call.Command call = session.at(sequence);
+            if (call != null && call.held) {
+                session.hold(call, false);
+                requestRetrier.sendOrWait(call, nowNanos);
+            } else if (call != null && call.order != null) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Fails the commands that are behind a failed one in its order. They leave the window with it,
+     * so none is sent with an acknowledgement that would let it pass the gap.
+     */
+    void failBehind(Call.Command failed, CoordinationException why) {
+        Order order = failed.order;
+        if (order == null || why.outcome() == Outcome.DONE || !order.pending.contains(failed)) {
+            return;
+        }
+        order.failed(why);
+        ArrayDeque<Call.Command> behind = new ArrayDeque<>();
+        for (Call.Command last = order.pending.removeLast(); last != failed; last = order.pending.removeLast()) {
+            behind.addFirst(last);
+        }
+        for (Call.Command call : behind) {
+            boolean maybe = why.outcome() == Outcome.UNKNOWN && call.mayBeDone();
+            call.order = null;
+            finish(call, Order.behind(why, maybe ? Outcome.UNKNOWN : Outcome.NOT_DONE));
         }
     }
 
     /** Frees the place of a finished command, and sends the next ones. */
     void commandFinished(Call.Command call, ClientSession session, long nowNanos) {
+        if (call.order != null) {
+            call.order.pending.remove(call);
+        }
         session.release(call);
+        sendHeld(session, nowNanos);
         sendQueued(session, nowNanos);
     }
 
@@ -311,6 +369,7 @@ final class Sessions {
         ClientSession session = own(nowNanos);
         for (@Nullable Call call = unsent.first(); call != null; call = unsent.first()) {
             if (call instanceof Call.Command command) {
+                old.hold(command, false);
                 command.session = session;
                 command.sequence = 0;
             }
@@ -344,6 +403,9 @@ final class Sessions {
             command.session.release(command);
         }
         effects.failed(call.id, why);
+        if (call instanceof Call.Command command) {
+            failBehind(command, why);
+        }
     }
 
     private static CoordinationException lost(Outcome outcome, String message) {

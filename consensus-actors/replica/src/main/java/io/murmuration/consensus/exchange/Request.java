@@ -41,8 +41,16 @@ public sealed interface Request {
      * @param ackedBelow the client has received all answers to smaller sequences, so they may be
      *     discarded
      * @param command for the group's state machine
+     * @param inOrder whether it is applied only after all sequences from {@code ackedBelow} on
+     *     before it. Known from feature level 14 on
      */
-    record Command(long id, long session, long sequence, long ackedBelow, byte[] command) implements Request {}
+    record Command(long id, long session, long sequence, long ackedBelow, byte[] command, boolean inOrder)
+            implements Request {
+
+        public Command(long id, long session, long sequence, long ackedBelow, byte[] command) {
+            this(id, session, sequence, ackedBelow, command, false);
+        }
+    }
 
     /**
      * Opens a session, or a lease, which is a session without sequences.

@@ -32,6 +32,9 @@ public sealed interface Response {
 
         /** How every release begins its refusal of one session or lease too many. */
         public static final String SESSION_LIMIT = "session limit reached";
+
+        /** The refusal of a command in order that has overtaken another one. */
+        public static final String OUT_OF_ORDER = "an earlier command of the session is not done yet";
     }
 
     /**

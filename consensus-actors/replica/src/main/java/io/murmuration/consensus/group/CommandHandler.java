@@ -177,7 +177,8 @@ final class CommandHandler {
     }
 
     private int levelOf(Command command) {
-        return context.state.levelOf(ByteBuffer.wrap(command.command()));
+        int level = context.state.levelOf(ByteBuffer.wrap(command.command()));
+        return command.inOrder() ? Math.max(level, FeatureLevel.IN_ORDER) : level;
     }
 
     private static int bodyBytes(Request request) {
@@ -281,7 +282,7 @@ final class CommandHandler {
         }
         if (request instanceof Command command) {
             return Envelope.name(
-                    dated(Envelope.COMMAND, command.command()),
+                    dated(command.inOrder() ? Envelope.COMMAND_IN_ORDER : Envelope.COMMAND, command.command()),
                     command.session(),
                     command.sequence(),
                     command.ackedBelow());

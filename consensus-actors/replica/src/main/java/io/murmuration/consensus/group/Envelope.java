@@ -57,6 +57,9 @@ final class Envelope {
     /** Renews long leases, and advances log time. Body: 8 for each. From level 10 on. */
     static final byte RENEW_LEASES = 14;
 
+    /** As {@link #COMMAND}, unless it has overtaken one of its session. From level 14 on. */
+    static final byte COMMAND_IN_ORDER = 15;
+
     static final int HEADER_BYTES = 42;
 
     /** The most that the user adds to an entry. */
@@ -142,7 +145,7 @@ final class Envelope {
         if (payload.length < HEADER_BYTES) {
             throw new IllegalArgumentException("log entry of " + payload.length + " bytes is shorter than its header");
         }
-        if (payload[0] != VERSION || payload[1] < COMMAND || payload[1] > RENEW_LEASES) {
+        if (payload[0] != VERSION || payload[1] < COMMAND || payload[1] > COMMAND_IN_ORDER) {
             throw new NewerReleaseException("log entry has format " + payload[0] + ", kind " + payload[1]
                     + ", written by a newer release: update this node");
         }

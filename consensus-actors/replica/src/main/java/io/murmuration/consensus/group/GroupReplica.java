@@ -746,6 +746,14 @@ public final class GroupReplica {
         return !now.isJoint() && now.voters().size() == 1 && now.isVoter(raft().id());
     }
 
+    /** Returns why this replica may miss what the group commits; empty if it follows the log. */
+    public String whyBehind() {
+        if (failure != null) {
+            return "its replica has stopped";
+        }
+        return diskFull ? "its disk is full" : quorum.isKept() ? "" : "it reaches no majority of the voters";
+    }
+
     /** Returns the status of the group as seen by this replica. */
     public GroupStatus status() {
         return StatusReport.of(context, quorum.isKept());

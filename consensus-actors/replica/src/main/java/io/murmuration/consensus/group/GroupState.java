@@ -104,7 +104,7 @@ final class GroupState {
                 case Envelope.AS_USER -> {
                     // The session belongs to another user.
                 }
-                case Envelope.COMMAND -> command(at);
+                case Envelope.COMMAND, Envelope.COMMAND_IN_ORDER -> command(at);
                 case Envelope.OPEN_SESSION -> openSession(envelope.body());
                 case Envelope.CREATE_LEASE -> createLease(envelope.body());
                 case Envelope.RENEW_LEASES -> renewLeases(envelope.body());
@@ -176,6 +176,11 @@ final class GroupState {
         }
         renewals.renewed(session);
         long sequence = envelope.sequence();
+        if (envelope.kind() == Envelope.COMMAND_IN_ORDER
+                && sessions.overtakes(session, sequence, envelope.ackedBelow())) {
+            refusal = Refusal.OUT_OF_ORDER;
+            return;
+        }
         // A retry after a change of leader can put a command into the log twice, so a repeated one
         // gets the kept answer. A command of an expired session is refused, because nothing shows
         // any more whether it was executed (thesis §6.3).

@@ -15,6 +15,7 @@ record Refusal(Outcome outcome, Reason reason, String message) {
     static final Refusal WINDOW_FULL = notDone(
             Reason.OVERLOADED,
             "the session has too many unacknowledged requests: wait for their answers and acknowledge them first");
+    static final Refusal OUT_OF_ORDER = notDone(Reason.OVERLOADED, Response.Failed.OUT_OF_ORDER);
     static final Refusal OVERLOADED = notDone(Reason.OVERLOADED, "too many requests wait at this replica: retry later");
     static final Refusal SESSIONS_FULL = notDone(
             Reason.OVERLOADED, Response.Failed.SESSION_LIMIT + ": close some sessions, or wait until some expire");

@@ -79,8 +79,14 @@ public final class FeatureLevel {
     /** The description of a worker changes when no session has the former one. */
     public static final int DESCRIPTIONS = 13;
 
+    /** Commands that are applied only after all earlier ones of their session. */
+    public static final int IN_ORDER = 14;
+
+    /** The tree of nodes for clients of ZooKeeper. */
+    public static final int TREE = 14;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = DESCRIPTIONS;
+    public static final int NEWEST = TREE;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

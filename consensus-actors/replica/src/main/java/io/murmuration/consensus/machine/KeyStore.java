@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -64,9 +65,12 @@ public interface KeyStore {
      */
     long queueBytes(Bytes queue);
 
+    /** Returns the keys that are bound to a session. The set must not be changed or kept. */
+    SortedSet<Bytes> boundTo(long session);
+
     /** Sets a key. A key changes at most once in a revision. */
     void put(Bytes key, Bytes value, long session);
 
-    /** Deletes an existing key. */
+    /** Deletes a key, if it exists. */
     void delete(Bytes key);
 }

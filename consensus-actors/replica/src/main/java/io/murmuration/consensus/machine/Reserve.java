@@ -24,12 +24,17 @@ public enum Reserve {
     CONFIGURATION(3, "configuration"),
     NUMBERS(2, "counters and ids"),
     LIMITS(2, "rate limits"),
-    /** Small keys that end with a session: the locks and elections of etcd's clients. */
+    /** Who cannot connect can delete nothing. */
+    TREE_SESSIONS(4, "sessions of ZooKeeper's clients"),
+    /** Small keys that end with a session: the locks of clients of etcd and of ZooKeeper. */
     LEASED_KEYS(2, "small keys with a lease"),
     /** What consumers of queues write before they acknowledge. It has no room of its own. */
     WORK(3, "results of consumers"),
     /** A transaction that deletes at least as much as it puts. It has no room of its own. */
     EXCHANGE(3, "transactions that free space");
+
+    /** A key with a session and a larger value is ordinary data. */
+    public static final int LEASED_VALUE_BYTES = 1_024;
 
     private static final long MAX_OWN_BYTES = 4 << 20;
     private static final long MAX_LOCK_BYTES = 32 << 20;

@@ -35,6 +35,9 @@ final class Session {
     private byte[] @Nullable [] ring = {};
     private long answerBytes;
 
+    /** No gap lies below it. It only saves a search, and is no part of the replicated state. */
+    private long doneBelow;
+
     Session(long id, long ttlMillis, boolean lease, long generation) {
         this.id = id;
         this.ttlMillis = ttlMillis;
@@ -74,6 +77,23 @@ final class Session {
             return null;
         }
         return ring[place(sequence)];
+    }
+
+    /**
+     * Returns whether all requests from {@code from} on and below {@code to} are done.
+     *
+     * @param from not below {@link #ackedBelow}
+     */
+    boolean isDoneBetween(long from, long to) {
+        doneBelow = Math.max(doneBelow, ackedBelow);
+        while (answer(doneBelow) != null) {
+            doneBelow++;
+        }
+        long sequence = Math.max(from, doneBelow);
+        while (sequence < to && answer(sequence) != null) {
+            sequence++;
+        }
+        return sequence >= to;
     }
 
     /** Keeps an answer. The sequence must be new and within the window. */

@@ -279,6 +279,19 @@ public final class SessionTable implements SessionView {
         return lookUp(session, sequence);
     }
 
+    /**
+     * Returns whether a request is new, and not all before it from {@code ackedBelow} on are known
+     * to be done. If a later request has acknowledged some of these, the client may have given them
+     * up, so they do not count as done.
+     */
+    public boolean overtakes(long id, long sequence, long ackedBelow) {
+        Session session = sequenced(id);
+        return session != null
+                && sequence >= session.ackedBelow()
+                && session.answer(sequence) == null
+                && (ackedBelow < session.ackedBelow() || !session.isDoneBetween(ackedBelow, sequence));
+    }
+
     /** Looks a request up without changing anything. */
     public Lookup peek(long id, long sequence) {
         Session session = sequenced(id);

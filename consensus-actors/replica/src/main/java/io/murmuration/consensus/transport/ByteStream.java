@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import io.murmuration.security.key.Subject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,7 +8,8 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of a connection, as they are or by TLS. For the loop's thread. */
-interface ByteStream {
+@InternalApi
+public interface ByteStream {
 
     /** The connection that uses the stream. */
     interface Owner {

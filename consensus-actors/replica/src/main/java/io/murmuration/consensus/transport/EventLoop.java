@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.SelectableChannel;
@@ -31,13 +32,14 @@ import org.slf4j.LoggerFactory;
  * #TASKS_PER_TURN} tasks, fewer if they take long, and at last the end-of-turn tasks, such as
  * writing to the sockets.
  *
- * <p>{@link #execute} and the other methods of an executor are thread-safe. Package-private methods
- * are for the loop's own thread.
+ * <p>{@link #execute} and the other methods of an executor are thread-safe. Those for timers, turns
+ * and sockets are for the loop's own thread.
  */
 public final class EventLoop extends AbstractExecutorService {
 
     /** Handles a channel that is ready. */
-    interface Handler {
+    @InternalApi
+    public interface Handler {
 
         /** The channel of {@code key} is ready for the operations in its ready set. */
         void ready(SelectionKey key);
@@ -145,12 +147,14 @@ public final class EventLoop extends AbstractExecutorService {
     }
 
     /** Runs {@code task} after a delay, unless the loop stops before. */
-    void schedule(long delayNanos, Runnable task) {
+    @InternalApi
+    public void schedule(long delayNanos, Runnable task) {
         timers.add(new Timer(System.nanoTime() + delayNanos, timerOrder++, task));
     }
 
     /** Runs {@code task} at the end of this turn, once for each call. */
-    void atEndOfTurn(Runnable task) {
+    @InternalApi
+    public void atEndOfTurn(Runnable task) {
         atEnd.add(task);
     }
 
@@ -160,7 +164,8 @@ public final class EventLoop extends AbstractExecutorService {
     }
 
     /** Calls {@code handler} whenever the channel is ready for one of these operations. */
-    SelectionKey register(SelectableChannel channel, int operations, Handler handler) throws IOException {
+    @InternalApi
+    public SelectionKey register(SelectableChannel channel, int operations, Handler handler) throws IOException {
         channel.configureBlocking(false);
         return channel.register(selector, operations, handler);
     }

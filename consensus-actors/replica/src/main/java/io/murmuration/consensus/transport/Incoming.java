@@ -58,7 +58,8 @@ final class Incoming implements Connection.Owner {
         connection.start(
                 encryption == null
                         ? ByteStream.plain(channel)
-                        : TlsStream.accepting(shared, encryption.keys().current(), channel));
+                        : TlsStream.accepting(
+                                shared.loop, shared.tls(), encryption.keys().current(), channel));
     }
 
     @Override

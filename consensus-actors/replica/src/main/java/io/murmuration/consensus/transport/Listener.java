@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -11,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  * system keeps reporting the waiting connection, which would keep the event loop busy. For the
  * loop's thread.
  */
-final class Listener implements EventLoop.Handler {
+@InternalApi
+public final class Listener implements EventLoop.Handler {
 
     /** Where connections come from. */
-    interface Source {
+    public interface Source {
 
         /** Returns the next connection, null if none waits. */
         @Nullable
@@ -28,7 +30,7 @@ final class Listener implements EventLoop.Handler {
     private final Consumer<SocketChannel> consumer;
     private boolean failing;
 
-    Listener(EventLoop loop, Source source, Consumer<SocketChannel> consumer) {
+    public Listener(EventLoop loop, Source source, Consumer<SocketChannel> consumer) {
         this.loop = loop;
         this.source = source;
         this.consumer = consumer;

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import io.murmuration.security.Tls;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
@@ -12,7 +13,8 @@ import java.util.concurrent.TimeUnit;
  * thread for the calculations of a handshake. These take milliseconds, in which a heartbeat would
  * wait.
  */
-final class TlsBuffers {
+@InternalApi
+public final class TlsBuffers {
 
     /** More than the largest record. */
     static final int RECORD_BYTES = 17 << 10;
@@ -36,7 +38,7 @@ final class TlsBuffers {
                 return thread;
             });
 
-    TlsBuffers() {
+    public TlsBuffers() {
         Tls.prepare();
         helper.allowCoreThreadTimeOut(true);
     }

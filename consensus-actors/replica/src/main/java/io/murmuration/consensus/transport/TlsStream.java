@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
 import io.murmuration.security.Tls;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * shows which it is, since a handshake begins with 22, and a frame with the high byte of its
  * length, 0. The owner decides whether that is allowed.
  */
-final class TlsStream implements ByteStream {
+@InternalApi
+public final class TlsStream implements ByteStream {
 
     private enum Stage {
         /** Nothing has arrived. */
@@ -42,7 +44,8 @@ final class TlsStream implements ByteStream {
     private static final int RECORD_HEAD = 5;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    private final SocketShared shared;
+    private final EventLoop loop;
+    private final TlsBuffers buffers;
     private final SocketChannel channel;
     private final SSLEngine engine;
     private final Keys keys;
@@ -54,23 +57,25 @@ final class TlsStream implements ByteStream {
     private @Nullable ByteBuffer content; // read, but the reader had no room
     private @Nullable ByteBuffer owed; // records that the socket did not accept
 
-    private TlsStream(SocketShared shared, SocketChannel channel, SSLEngine engine, Keys keys, Stage stage) {
-        this.shared = shared;
+    private TlsStream(EventLoop loop, TlsBuffers buffers, SocketChannel channel, SSLEngine engine, Keys keys) {
+        this.loop = loop;
+        this.buffers = buffers;
         this.channel = channel;
         this.engine = engine;
         this.keys = keys;
-        this.stage = stage;
+        stage = engine.getUseClientMode() ? Stage.HANDSHAKE : Stage.FIRST_BYTE;
     }
 
     /** Returns the stream of the side that connects to {@code endpoint}. */
     static TlsStream connecting(SocketShared shared, LiveKeys.Version keys, SocketChannel channel, String endpoint) {
-        return new TlsStream(shared, channel, Tls.client(keys.context(), endpoint), keys.keys(), Stage.HANDSHAKE);
+        return new TlsStream(shared.loop, shared.tls(), channel, Tls.client(keys.context(), endpoint), keys.keys());
     }
 
     /** Returns the stream of the side that accepts. */
-    static TlsStream accepting(SocketShared shared, LiveKeys.Version keys, SocketChannel channel) {
+    public static TlsStream accepting(
+            EventLoop loop, TlsBuffers buffers, LiveKeys.Version keys, SocketChannel channel) {
         SSLEngine engine = Tls.server(keys.context(), Tls.ClientCertificate.REQUIRED);
-        return new TlsStream(shared, channel, engine, keys.keys(), Stage.FIRST_BYTE);
+        return new TlsStream(loop, buffers, channel, engine, keys.keys());
     }
 
     @Override
@@ -81,7 +86,7 @@ final class TlsStream implements ByteStream {
                 engine.beginHandshake();
                 proceed();
             } catch (IOException e) {
-                shared.loop.execute(() -> connection.failed(e.toString()));
+                loop.execute(() -> connection.failed(e.toString()));
             }
         }
     }
@@ -110,7 +115,7 @@ final class TlsStream implements ByteStream {
     }
 
     private ByteBuffer receive() throws IOException {
-        ByteBuffer received = shared.tls().received.clear();
+        ByteBuffer received = buffers.received.clear();
         if (records != null) {
             received.put(records);
             records = null;
@@ -145,7 +150,7 @@ final class TlsStream implements ByteStream {
     private void open(ByteBuffer received, ByteBuffer into) throws IOException {
         while (!busy && content == null && received.hasRemaining()) {
             boolean direct = into.remaining() >= TlsBuffers.RECORD_BYTES;
-            ByteBuffer to = direct ? into : shared.tls().content.clear();
+            ByteBuffer to = direct ? into : buffers.content.clear();
             SSLEngineResult result = engine.unwrap(received, to);
             if (!direct) {
                 give(to.flip(), into);
@@ -191,7 +196,7 @@ final class TlsStream implements ByteStream {
     }
 
     private void sendHandshake() throws IOException {
-        ByteBuffer sealed = shared.tls().sealed.clear();
+        ByteBuffer sealed = buffers.sealed.clear();
         SSLEngineResult result = engine.wrap(NOTHING.duplicate(), sealed);
         send(sealed.flip());
         if (result.getStatus() == Status.CLOSED) {
@@ -239,7 +244,7 @@ final class TlsStream implements ByteStream {
     /** Runs a calculation on the helper thread, and its result on the loop's. */
     private void help(Supplier<Runnable> calculation) {
         busy = true;
-        shared.tls().helper().execute(() -> {
+        buffers.helper().execute(() -> {
             Runnable next;
             try {
                 next = calculation.get();
@@ -248,7 +253,7 @@ final class TlsStream implements ByteStream {
             }
             Runnable last = next;
             try {
-                shared.loop.execute(() -> {
+                loop.execute(() -> {
                     busy = false;
                     last.run();
                 });
@@ -271,7 +276,7 @@ final class TlsStream implements ByteStream {
         }
         int before = from.position();
         while (from.hasRemaining() && !busy && flush()) {
-            ByteBuffer sealed = shared.tls().sealed.clear();
+            ByteBuffer sealed = buffers.sealed.clear();
             while (from.hasRemaining() && sealed.remaining() >= TlsBuffers.RECORD_BYTES) {
                 SSLEngineResult result = engine.wrap(from, sealed);
                 if (result.getStatus() != Status.OK || result.bytesProduced() == 0) {
@@ -327,7 +332,7 @@ final class TlsStream implements ByteStream {
         }
         engine.closeOutbound();
         try {
-            ByteBuffer sealed = shared.tls().sealed.clear();
+            ByteBuffer sealed = buffers.sealed.clear();
             engine.wrap(NOTHING.duplicate(), sealed);
             send(sealed.flip());
         } catch (IOException e) {

@@ -53,7 +53,8 @@ final class RequestCodec {
         if (request instanceof Command command) {
             out.i8(command.session());
             out.i8(command.sequence());
-            out.i8(command.ackedBelow());
+            // Older releases refuse a negative number, where they would overlook a further field.
+            out.i8(command.inOrder() ? ~command.ackedBelow() : command.ackedBelow());
             out.bytes(command.command());
         } else if (request instanceof Query query) {
             ValueCodec.write(query.mode(), out);
@@ -76,7 +77,7 @@ final class RequestCodec {
     static Request read(int kind, PacketReader in) {
         long id = in.i8();
         return switch (kind) {
-            case WireNumbers.COMMAND -> new Command(id, in.i8(), in.i8(), in.i8(), in.bytes());
+            case WireNumbers.COMMAND -> readCommand(id, in);
             case WireNumbers.QUERY -> new Query(id, ValueCodec.readMode(in), in.bytes());
             case WireNumbers.KEEP_ALIVE -> new KeepAlive(id, in.longs(), in.hasMore() && in.flag());
             case WireNumbers.ACK_WATCH -> new AckWatch(id, in.i8(), in.hasMore(Long.BYTES) ? in.i8() : 0);
@@ -200,6 +201,13 @@ final class RequestCodec {
             out.u1(kindOf(as.request()));
             write(as.request(), out);
         }
+    }
+
+    private static Command readCommand(long id, PacketReader in) {
+        long session = in.i8();
+        long sequence = in.i8();
+        long acked = in.i8();
+        return new Command(id, session, sequence, acked < 0 ? ~acked : acked, in.bytes(), acked < 0);
     }
 
     /** A request ends with an owner, or with 0 in the place of its process and a creation. */

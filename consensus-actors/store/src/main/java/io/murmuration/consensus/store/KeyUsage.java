@@ -8,15 +8,13 @@ import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.queue.QueueKey;
 import io.murmuration.consensus.queue.QueuedItem;
 import io.murmuration.consensus.topic.TopicKeys;
+import io.murmuration.consensus.znode.ZnodeKeys;
 import java.util.List;
 import java.util.TreeMap;
 
 /** What the existing keys of each {@link Reserve} and the items of each queue take. */
 @SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
 final class KeyUsage {
-
-    /** A key with a session and a larger value is ordinary data. */
-    private static final int LEASED_VALUE_BYTES = 1_024;
 
     private record Prefix(Bytes bytes, Reserve reserve) {
 
@@ -52,7 +50,10 @@ final class KeyUsage {
 
     /** Returns the reserve that a key belongs to. */
     static Reserve reserveOf(Bytes key, int valueBytes, long session) {
-        if (key.startsWith(TxnValidation.RESERVED.from())) {
+        Reserve plain = session != 0 && valueBytes <= Reserve.LEASED_VALUE_BYTES ? Reserve.LEASED_KEYS : Reserve.NONE;
+        if (ZnodeKeys.isOurs(key)) {
+            return ZnodeKeys.isSession(key) ? Reserve.TREE_SESSIONS : plain;
+        } else if (key.startsWith(TxnValidation.RESERVED.from())) {
             if (QueueKey.isOurs(key)) {
                 return QueueKey.isConsumer(key) ? Reserve.CONSUMERS : Reserve.NONE;
             }
@@ -60,8 +61,7 @@ final class KeyUsage {
         } else if (TopicKeys.isPositionOrRetention(key)) {
             return Reserve.CONSUMERS;
         }
-        return find(
-                ORDINARY, key, session != 0 && valueBytes <= LEASED_VALUE_BYTES ? Reserve.LEASED_KEYS : Reserve.NONE);
+        return find(ORDINARY, key, plain);
     }
 
     private static Reserve find(List<Prefix> prefixes, Bytes key, Reserve otherwise) {

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.KeyStore;
 import io.murmuration.consensus.machine.SessionView;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,11 @@ record RecipeKeys(KeySpace keys, SessionView sessions) implements KeyStore {
     @Override
     public long queueBytes(Bytes queue) {
         return keys.usage().queueBytes(queue);
+    }
+
+    @Override
+    public SortedSet<Bytes> boundTo(long session) {
+        return keys.boundTo(session);
     }
 
     @Override

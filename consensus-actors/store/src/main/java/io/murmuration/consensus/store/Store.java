@@ -48,6 +48,11 @@ import io.murmuration.consensus.rights.LoginCommand;
 import io.murmuration.consensus.rights.RightsKeys;
 import io.murmuration.consensus.rights.RightsMessages;
 import io.murmuration.consensus.rights.RightsTable;
+import io.murmuration.consensus.znode.ZnodeCodec;
+import io.murmuration.consensus.znode.ZnodeCommand;
+import io.murmuration.consensus.znode.ZnodeKeys;
+import io.murmuration.consensus.znode.ZnodeListener;
+import io.murmuration.consensus.znode.ZnodeTable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +79,8 @@ public final class Store implements StateMachine, History {
     private LockTable locks;
     private QueueTable queues;
     private BucketTable buckets;
+    private ZnodeTable znodes;
+    private ZnodeListener znodeListener = ZnodeListener.NONE;
     private AccessControl access;
     private long restoredBytes;
 
@@ -138,6 +145,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.COMPACT_ONCE -> new CompactOnceCommand(in, keys);
             case StoreCodec.BEGIN -> new BeginCommand(in, keys);
             case MemberNotes.COMMAND -> MemberNotes.readCommand(in, keys);
+            case ZnodeCodec.COMMAND -> new ZnodeCommand(in, znodes);
             default -> throw StoreFormat.unknown("command", number);
         };
     }
@@ -223,6 +231,7 @@ public final class Store implements StateMachine, History {
         List<Bytes> ofQueues = new ArrayList<>();
         List<Bytes> ofBarriers = new ArrayList<>();
         List<Bytes> ofLatches = new ArrayList<>();
+        List<Bytes> ofZnodes = new ArrayList<>();
         boolean changesRights = false;
         for (Bytes key : bound) {
             Version version = keys.get(key);
@@ -234,6 +243,8 @@ public final class Store implements StateMachine, History {
                 ofBarriers.add(key);
             } else if (LatchState.isOurs(key)) {
                 ofLatches.add(key);
+            } else if (ZnodeKeys.isOurs(key)) {
+                ofZnodes.add(key);
             } else if (version != null) {
                 keys.delete(version);
             }
@@ -246,12 +257,13 @@ public final class Store implements StateMachine, History {
         queues.sessionsEnded(at, ofQueues);
         new BarrierTable(recipeKeys()).sessionsEnded(ofBarriers);
         new LatchTable(recipeKeys()).sessionsEnded(ofLatches);
+        znodes.sessionsEnded(at, ofZnodes);
         return requests;
     }
 
     @Override
     public long dueNanos() {
-        return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), buckets.dueNanos());
+        return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), Math.min(buckets.dueNanos(), znodes.dueNanos()));
     }
 
     @Override
@@ -259,6 +271,7 @@ public final class Store implements StateMachine, History {
         locks.elapsed(at);
         queues.elapsed(at);
         buckets.elapsed(at.logNanos());
+        znodes.elapsed(at);
         keys.finish();
     }
 
@@ -346,6 +359,19 @@ public final class Store implements StateMachine, History {
         queues.restore();
         buckets = new BucketTable(recipeKeys());
         access = new AccessControl(this, new RightsTable(accountKeys(), accessVersion));
+        znodes = new ZnodeTable(recipeKeys(), znodeListener);
+        znodeListener.replaced();
+    }
+
+    /** Tells {@code listener} what happens in ZooKeeper's tree from now on. */
+    public void listen(ZnodeListener listener) {
+        znodeListener = listener;
+        znodes = new ZnodeTable(recipeKeys(), listener);
+    }
+
+    /** Returns ZooKeeper's tree, which is another object after a snapshot was restored. */
+    public ZnodeTable znodes() {
+        return znodes;
     }
 
     @Override

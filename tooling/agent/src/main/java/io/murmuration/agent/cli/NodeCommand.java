@@ -107,6 +107,14 @@ final class NodeCommand implements Callable<Integer> {
     private @Nullable String etcdClientUrl;
 
     @Option(
+            names = "--zookeeper",
+            converter = ListenConverter.class,
+            paramLabel = "HOST:PORT",
+            description =
+                    "Answer ZooKeeper's protocol at this address, such as 127.0.0.1:2181. Needs --data or --memory.")
+    private @Nullable HostPort zookeeper;
+
+    @Option(
             names = "--tag",
             paramLabel = "KEY=VALUE",
             description = "A tag of the node, which all nodes see. Repeatable.")
@@ -300,6 +308,7 @@ final class NodeCommand implements Callable<Integer> {
                     options,
                     http == null ? null : new NodeProcess.Http(http, false),
                     etcd == null ? null : new NodeProcess.Etcd(etcd, etcdClientUrl),
+                    zookeeper,
                     directory);
         } catch (ConfigException.IO e) {
             throw new CommandFailure(ExitCode.USAGE, "--config cannot be read: " + e.getMessage(), e);
@@ -333,8 +342,9 @@ final class NodeCommand implements Callable<Integer> {
         RunFile run = process.run();
         int live = process.view().live().size();
         String raft = run.raft().isEmpty() ? "" : ", agreement " + run.raft();
-        String etcd = process.etcd().map(address -> ", etcd " + address).orElse("");
-        return run.name() + " is up: gossip " + run.gossip() + raft + ", management " + run.http() + etcd + ", " + live
+        String ports = process.etcd().map(address -> ", etcd " + address).orElse("")
+                + process.zookeeper().map(address -> ", ZooKeeper " + address).orElse("");
+        return run.name() + " is up: gossip " + run.gossip() + raft + ", management " + run.http() + ports + ", " + live
                 + (live == 1 ? " member" : " members");
     }
 

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.remote.RemoteTransportException;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.management.ManagementSettings;
 import io.murmuration.management.internal.http.ConsoleMode;
@@ -40,6 +41,7 @@ public final class NodeProcess {
     private final CompletableFuture<String> problem = new CompletableFuture<>();
     private @Nullable RunFile run;
     private @Nullable HostPort etcd;
+    private @Nullable HostPort zookeeper;
 
     /**
      * The address of the management endpoint.
@@ -91,23 +93,31 @@ public final class NodeProcess {
      */
     public static NodeProcess start(NodeOptions options, @Nullable Http given, RunDirectory directory)
             throws IOException {
-        return start(options, given, null, directory);
+        return start(options, given, null, null, directory);
     }
 
     /**
-     * The same for a node that also answers etcd's API.
+     * The same for a node that also answers etcd's API or ZooKeeper's protocol.
      *
      * @param etcdAt null for no such port
+     * @param zookeeperAt null for what the settings say
      */
     public static NodeProcess start(
-            NodeOptions options, @Nullable Http given, @Nullable Etcd etcdAt, RunDirectory directory)
+            NodeOptions options,
+            @Nullable Http given,
+            @Nullable Etcd etcdAt,
+            @Nullable HostPort zookeeperAt,
+            RunDirectory directory)
             throws IOException {
         if (given != null) {
             refuseOpenEndpoint(given, options);
         }
         EtcdEndpoint etcd =
                 etcdAt == null ? null : new EtcdEndpoint(etcdAt.at(), etcdAt.clientUrl(), options.insecure());
-        Config config = etcd == null ? options.config() : options.config(etcd.settings(), etcd.defaults());
+        Config ports = ZooKeeperEndpoint.settings(zookeeperAt, options.insecure());
+        Config config = etcd == null
+                ? options.config(ports, ConfigFactory.empty())
+                : options.config(etcd.settings().withFallback(ports), etcd.defaults());
         refuseEtcdSettings(config, etcd != null);
         Http http = given == null ? Http.of(config) : given;
 
@@ -117,6 +127,7 @@ public final class NodeProcess {
             endpoint = process.serve(http, options);
             // Before the node joins: a port that is taken does not concern the cluster.
             process.etcd = etcd == null ? null : etcd.open(process.system);
+            process.zookeeper = ZooKeeperEndpoint.open(process.system);
             process.join(endpoint, directory);
             new HeapTrimmer().start(process.consensus == null ? null : Coordination.get(process.system));
             return process;
@@ -192,6 +203,11 @@ public final class NodeProcess {
             throw new IllegalStateException("the node is not up");
         }
         return run;
+    }
+
+    /** Returns the address at which the node answers ZooKeeper's protocol, if it does. */
+    public Optional<HostPort> zookeeper() {
+        return Optional.ofNullable(zookeeper);
     }
 
     /** Returns the address at which the node answers etcd's API, if it does. */

@@ -39,6 +39,7 @@ class EtcdEndpointTest {
                 options(consensus, null),
                 new NodeProcess.Http(ANYWHERE, false),
                 new NodeProcess.Etcd(etcd, null),
+                null,
                 new RunDirectory(folder));
     }
 

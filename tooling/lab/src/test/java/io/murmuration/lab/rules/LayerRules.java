@@ -45,14 +45,15 @@ final class LayerRules {
             Map.entry("lease", List.of("membership", "consensus")),
             Map.entry("bucket4j", List.of("consensus")),
             Map.entry("etcd", List.of("security", "gossip", "membership", "consensus")),
+            Map.entry("zookeeper", List.of("security", "membership", "consensus")),
             Map.entry("fencing", List.of()),
             Map.entry("testreport", List.of()),
             Map.entry("micrometer", with("management")),
             Map.entry("spring", with("management", "micrometer")),
             Map.entry("testkit", LIBRARIES),
             Map.entry("chat", List.of("membership", "consensus")),
-            Map.entry("agent", with("management", "etcd", "chat")),
-            Map.entry("lab", with("management", "etcd", "testkit", "chat", "agent")),
+            Map.entry("agent", with("management", "etcd", "zookeeper", "chat")),
+            Map.entry("lab", with("management", "etcd", "zookeeper", "testkit", "chat", "agent")),
             Map.entry("benchmarks", LIBRARIES)));
 
     private static final Map<String, Integer> HASHING_COLLECTORS_TILL =

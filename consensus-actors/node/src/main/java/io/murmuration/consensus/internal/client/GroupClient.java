@@ -13,12 +13,31 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Sends requests to one group, from any thread. */
-public record GroupClient(long group, Consumer<ClientActor.Command> client, Duration deadline, Timing timing) {
+/**
+ * Sends requests to one group, from any thread.
+ *
+ * @param ordered keeps the order of commands and queries; null if they may overtake each other
+ */
+public record GroupClient(
+        long group,
+        Consumer<ClientActor.Command> client,
+        Duration deadline,
+        Timing timing,
+        @Nullable OrderedCalls ordered) {
+
+    public GroupClient(long group, Consumer<ClientActor.Command> client, Duration deadline, Timing timing) {
+        this(group, client, deadline, timing, null);
+    }
+
+    /** Returns a client with an order of its own. */
+    public GroupClient inOrder() {
+        return new GroupClient(group, client, deadline, timing, new OrderedCalls());
+    }
 
     public GroupClient within(Duration changed) {
-        return new GroupClient(group, client, Timing.bounded(changed), timing);
+        return new GroupClient(group, client, Timing.bounded(changed), timing, ordered);
     }
 
     public CompletionStage<Response> ask(ClientActor.Ask ask) {
@@ -38,14 +57,24 @@ public record GroupClient(long group, Consumer<ClientActor.Command> client, Dura
 
     /** Runs a command once, in the client's own session. */
     public <T> CompletionStage<T> command(Supplier<byte[]> encode, Function<byte[], T> decode) {
-        return send(encode, ClientCore::command, done -> decode.apply(done.body()));
+        return ordered == null
+                ? send(encode, ClientCore::command, done -> decode.apply(done.body()))
+                : ordered.write(this, encode)
+                        .thenApply(response -> decode.apply(done(response).body()));
     }
 
     public <T> CompletionStage<T> query(ReadMode mode, Supplier<byte[]> encode, Function<byte[], T> decode) {
-        return send(
-                encode,
-                (core, query, deadline, now) -> core.query(mode, query, deadline, now),
-                done -> decode.apply(done.body()));
+        return read(mode, encode, done -> decode.apply(done.body()));
+    }
+
+    /** Does the same, and decodes the whole response. In an order, every read is linearizable. */
+    public <T> CompletionStage<T> read(ReadMode mode, Supplier<byte[]> encode, Function<Response.Done, T> decode) {
+        return ordered == null
+                ? send(encode, (core, query, deadline, now) -> core.query(mode, query, deadline, now), decode)
+                : ordered.read(
+                                this,
+                                (core, deadline, now) -> core.query(ReadMode.LINEARIZABLE, encode.get(), deadline, now))
+                        .thenApply(response -> decode.apply(done(response)));
     }
 
     /** Starts a request of these bytes at a core, and returns its id. */

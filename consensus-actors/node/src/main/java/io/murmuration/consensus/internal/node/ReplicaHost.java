@@ -192,15 +192,15 @@ final class ReplicaHost {
         clusterId = cluster;
         replicaId = replica;
         SegmentedLog log = logs.open(Coordination.STORE, new ReplicaIdentity(cluster, replica));
+        LocalTree tree = LocalTree.get(context.getSystem());
         launch(new Opened(Coordination.STORE, null, log, made), (wal, effects) -> {
             SessionTable sessions = new SessionTable();
             Store store = new Store(sessions, Bounds.INITIAL, settings.store().configured());
             WatchHub watches = new WatchHub(store, effects, settings.heap().ofWatches());
-            return new GroupReplica(
-                    groupSettings(Coordination.STORE, replica),
-                    new GroupReplica.Parts(store, sessions, watches),
-                    wal,
-                    effects);
+            GroupReplica.Parts parts = new GroupReplica.Parts(store, sessions, watches);
+            GroupReplica group = new GroupReplica(groupSettings(Coordination.STORE, replica), parts, wal, effects);
+            tree.hosts(store, group);
+            return group;
         });
         startBackups(Objects.requireNonNull(hosted(Coordination.STORE)).actor);
     }

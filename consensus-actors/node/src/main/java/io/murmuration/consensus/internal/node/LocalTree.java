@@ -1,0 +1,147 @@
+package io.murmuration.consensus.internal.node;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.znode.AccessList;
+import io.murmuration.consensus.znode.ZnodeListener;
+import io.murmuration.consensus.znode.ZnodeRequest;
+import io.murmuration.consensus.znode.ZnodeTable;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * ZooKeeper's tree in this node's replica of the store, for the port that serves it. Either may
+ * start first, and the replica may be replaced. All methods are for {@link #thread}.
+ */
+public final class LocalTree implements Extension {
+
+    private static final Id ID = new Id();
+
+    private final Executor thread;
+    private ZnodeListener listener = ZnodeListener.NONE;
+    private @Nullable Store store;
+    private @Nullable GroupReplica replica;
+
+    private LocalTree(ActorSystem<?> system) {
+        thread = system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.consensus.replica-dispatcher"));
+    }
+
+    /** Returns that of a node, on any thread. */
+    public static LocalTree get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /** Returns the thread of the replica. */
+    public Executor thread() {
+        return thread;
+    }
+
+    /** The node has a new replica of the store. */
+    void hosts(Store newStore, GroupReplica newReplica) {
+        store = newStore;
+        replica = newReplica;
+        listener.replaced();
+        newStore.listen(listener);
+    }
+
+    /**
+     * Tells {@code port} what happens in the tree.
+     *
+     * @param failed gets what the port throws, which would otherwise stop the replica
+     */
+    public void listen(ZnodeListener port, Consumer<RuntimeException> failed) {
+        listener = new Guarded(port, failed);
+        if (store != null) {
+            store.listen(listener);
+        }
+    }
+
+    /** Returns why the replica may miss changes; empty if it follows the log. */
+    public String whyStopped() {
+        return replica == null ? "it has no replica of the store yet" : replica.whyBehind();
+    }
+
+    /** Returns why the node can take no new client; empty if it can. */
+    public String whyNotServing() {
+        String stopped = whyStopped();
+        if (!stopped.isEmpty()) {
+            return stopped;
+        }
+        GroupStatus status = status();
+        if (status.leader() == 0) {
+            return "it knows no leader";
+        } else if (status.replicas().stream().noneMatch(each -> each.address().replica() == status.replica())) {
+            return "its replica has not joined the cluster yet";
+        }
+        return status.level() < FeatureLevel.TREE
+                ? "the cluster is at feature level " + status.level() + ", and ZooKeeper's protocol needs "
+                        + FeatureLevel.TREE + ": update the nodes below that level"
+                : "";
+    }
+
+    /** Returns the tree. This and the next two methods need a replica. */
+    public ZnodeTable tree() {
+        return Objects.requireNonNull(store).znodes();
+    }
+
+    public GroupStatus status() {
+        return Objects.requireNonNull(replica).status();
+    }
+
+    /** Returns the size of all keys of the store. */
+    public long storedBytes() {
+        return Objects.requireNonNull(store).storedBytes();
+    }
+
+    /** Returns a number that grows with the work of reads: see {@code WorkBudget}. */
+    public long effort() {
+        return store == null ? 0 : store.effort();
+    }
+
+    private record Guarded(ZnodeListener port, Consumer<RuntimeException> failed) implements ZnodeListener {
+
+        private void guard(Runnable call) {
+            try {
+                call.run();
+            } catch (RuntimeException e) {
+                failed.accept(e);
+            }
+        }
+
+        @Override
+        public void changed(Change change, String path, AccessList acl, long zxid) {
+            guard(() -> port.changed(change, path, acl, zxid));
+        }
+
+        @Override
+        public void applied(ZnodeRequest request, Outcome outcome) {
+            guard(() -> port.applied(request, outcome));
+        }
+
+        @Override
+        public void sessionEnded(long session, long zxid) {
+            guard(() -> port.sessionEnded(session, zxid));
+        }
+
+        @Override
+        public void replaced() {
+            guard(port::replaced);
+        }
+    }
+
+    private static final class Id extends ExtensionId<LocalTree> {
+
+        @Override
+        public LocalTree createExtension(ActorSystem<?> system) {
+            return new LocalTree(system);
+        }
+    }
+}

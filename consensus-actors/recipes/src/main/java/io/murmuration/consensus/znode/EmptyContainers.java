@@ -1,0 +1,87 @@
+package io.murmuration.consensus.znode;
+
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.command.Input;
+import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.machine.KeyStore;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Deletes containers that have had no child for a second of log time. A container gets a key when
+ * its last child goes, and keeps it until it is looked at, so a busy lock writes one in a second.
+ */
+final class EmptyContainers {
+
+    private static final long SECOND = 1_000_000_000;
+
+    /** Containers that one entry of the log looks at. */
+    private static final int DUE_AT_ONCE = 2_000;
+
+    /** @param pzxid of the container when its last child went */
+    private record Due(long nanos, String path, long pzxid) {}
+
+    private final KeyStore keys;
+    private final TreeSet<Due> due =
+            new TreeSet<>(Comparator.comparingLong(Due::nanos).thenComparing(Due::path));
+
+    EmptyContainers(KeyStore keys) {
+        this.keys = keys;
+        for (KeyValue entry : keys.all(ZnodeKeys.ALL_EMPTY)) {
+            Input in = new Input(ByteBuffer.wrap(entry.value().toArray()));
+            due.add(new Due(in.i8(), ZnodeKeys.pathOfEmpty(entry.key()), in.i8()));
+        }
+    }
+
+    long dueNanos() {
+        return due.isEmpty() ? Long.MAX_VALUE : due.first().nanos;
+    }
+
+    /** Notes the containers that a draft leaves empty. */
+    void note(ZnodeDraft draft, long nowNanos) {
+        draft.leftEmpty().forEach((path, container) -> {
+            if (keys.get(ZnodeKeys.empty(path)) == null) {
+                note(path, container, nowNanos);
+            }
+        });
+    }
+
+    private void note(String path, Znode container, long nowNanos) {
+        // Tenths of a second, so that one entry of the log serves many containers.
+        Due next = new Due(
+                (nowNanos / (SECOND / 10) + 11) * (SECOND / 10),
+                path,
+                container.children().pzxid());
+        due.add(next);
+        keys.put(
+                ZnodeKeys.empty(path),
+                new Output(2 * Long.BYTES).i8(next.nanos).i8(next.pzxid).toValue(),
+                0);
+    }
+
+    /** Deletes the containers that are due in a draft, and notes those that it leaves empty. */
+    void elapsed(ZnodeDraft draft, long nowNanos) {
+        Set<String> looked = new LinkedHashSet<>();
+        while (looked.size() < DUE_AT_ONCE && dueNanos() <= nowNanos) {
+            Due first = due.first();
+            due.remove(first);
+            looked.add(first.path);
+            Znode znode = draft.find(first.path);
+            if (znode != null && znode.isLeftEmpty() && znode.children().pzxid() == first.pzxid) {
+                draft.delete(first.path);
+            }
+        }
+        for (String path : looked) {
+            Znode znode = draft.find(path);
+            if (znode != null && znode.isLeftEmpty()) {
+                note(path, znode, nowNanos);
+            } else {
+                keys.delete(ZnodeKeys.empty(path));
+            }
+        }
+        note(draft, nowNanos);
+    }
+}

@@ -1,0 +1,137 @@
+package io.murmuration.consensus.znode;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.command.Input;
+import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.command.StoreFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The bytes of a {@link ZnodeRequest} in the log. */
+public final class ZnodeCodec {
+
+    /** The number of the command. */
+    public static final int COMMAND = 30;
+
+    /** Identities of one connection. */
+    public static final int MAX_IDENTITIES = 32;
+
+    private static final int HASH_BYTES = 32;
+    private static final int ATTACH = 1;
+    private static final int WRITE = 2;
+    private static final int CREATE = 1;
+    private static final int DELETE = 2;
+    private static final int SET_DATA = 3;
+    private static final int SET_ACL = 4;
+    private static final int CHECK = 5;
+    private static final int INVALID = 6;
+    private static final List<ZnodeOp.Kind> KINDS = List.of(ZnodeOp.Kind.values());
+
+    private ZnodeCodec() {}
+
+    /** Returns the command, or throws a {@link CoordinationException} if it is too large. */
+    public static byte[] encode(ZnodeRequest request) {
+        return StoreFormat.encode(COMMAND, 256, out -> {
+            out.i8(request.session()).i8(request.connection());
+            if (request instanceof ZnodeRequest.Attach attach) {
+                out.u1(ATTACH).flag(attach.isNew()).bytes(attach.passwordHash());
+            } else if (request instanceof ZnodeRequest.Write write) {
+                out.u1(WRITE).i4(write.shown().size());
+                write.shown().forEach(identity -> identity.write(out));
+                out.i4(write.ops().size());
+                // Each part can repeat a long access list: the limit is checked on the way.
+                for (int i = 0; i < write.ops().size() && out.size() <= Limits.COMMAND_BYTES; i++) {
+                    write(write.ops().get(i), out);
+                }
+            }
+        });
+    }
+
+    private static void write(ZnodeOp op, Output out) {
+        if (op instanceof ZnodeOp.Create create) {
+            write(create.data(), out.u1(CREATE).key(Bytes.of(create.path())));
+            create.acl().write(out);
+            out.u1(KINDS.indexOf(create.kind())).flag(create.isSequential());
+        } else if (op instanceof ZnodeOp.Delete delete) {
+            out.u1(DELETE).key(Bytes.of(delete.path())).i4(delete.version());
+        } else if (op instanceof ZnodeOp.SetData set) {
+            write(set.data(), out.u1(SET_DATA).key(Bytes.of(set.path())));
+            out.i4(set.version());
+        } else if (op instanceof ZnodeOp.SetAcl set) {
+            set.acl().write(out.u1(SET_ACL).key(Bytes.of(set.path())));
+            out.i4(set.version());
+        } else if (op instanceof ZnodeOp.Check check) {
+            out.u1(CHECK).key(Bytes.of(check.path())).i4(check.version());
+        } else if (op instanceof ZnodeOp.Invalid invalid) {
+            out.u1(INVALID).i4(invalid.error().code());
+        }
+    }
+
+    private static void write(@Nullable Bytes data, Output out) {
+        out.flag(data != null);
+        if (data != null) {
+            out.value(data);
+        }
+    }
+
+    static ZnodeRequest read(Input in) {
+        long session = in.i8();
+        long connection = in.i8();
+        int kind = in.u1();
+        ZnodeRequest request = switch (kind) {
+            case ATTACH -> new ZnodeRequest.Attach(session, connection, in.flag(), in.bytes(HASH_BYTES));
+            case WRITE ->
+                new ZnodeRequest.Write(
+                        session,
+                        connection,
+                        in.list(in.count(MAX_IDENTITIES, "identities"), Identity::read),
+                        in.list(in.count(Limits.DELETIONS * 2, "operations"), ZnodeCodec::op));
+            default -> throw StoreFormat.unknown("request for the tree", kind);
+        };
+        in.end();
+        return request;
+    }
+
+    private static ZnodeOp op(Input in) {
+        int kind = in.u1();
+        return switch (kind) {
+            case CREATE ->
+                new ZnodeOp.Create(path(in), data(in), acl(in), in.oneOf(KINDS, "a kind of znode"), in.flag());
+            case DELETE -> new ZnodeOp.Delete(path(in), in.i4());
+            case SET_DATA -> new ZnodeOp.SetData(path(in), data(in), in.i4());
+            case SET_ACL -> new ZnodeOp.SetAcl(path(in), acl(in), in.i4());
+            case CHECK -> new ZnodeOp.Check(path(in), in.i4());
+            case INVALID -> new ZnodeOp.Invalid(error(in.i4()));
+            default -> throw StoreFormat.unknown("operation on the tree", kind);
+        };
+    }
+
+    private static String path(Input in) {
+        String path = in.key().utf8();
+        Input.check(!ZnodePaths.isTooLong(path), "a path is too long");
+        return path;
+    }
+
+    private static @Nullable Bytes data(Input in) {
+        return in.flag() ? in.value() : null;
+    }
+
+    private static AccessList acl(Input in) {
+        AccessList acl = AccessList.read(in);
+        for (AccessList.Entry entry : acl.entries()) {
+            Input.check(entry.identity().isValid(), "an access list has an invalid id");
+        }
+        return acl;
+    }
+
+    private static ZnodeError error(int code) {
+        for (ZnodeError error : ZnodeError.values()) {
+            if (error.code() == code) {
+                return error;
+            }
+        }
+        throw StoreFormat.unknown("error of ZooKeeper", code);
+    }
+}

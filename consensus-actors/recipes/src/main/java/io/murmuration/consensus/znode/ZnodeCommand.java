@@ -1,0 +1,83 @@
+package io.murmuration.consensus.znode;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.command.Input;
+import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.command.RequiredRights;
+import io.murmuration.consensus.command.StoreCommand;
+import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Reserve;
+
+/** Applies a {@link ZnodeRequest}. */
+public final class ZnodeCommand implements StoreCommand {
+
+    /** More than a key of the tree has beside its path, and than the value of a session has. */
+    private static final int NAME_BYTES = 48;
+
+    private final ZnodeRequest request;
+    private final ZnodeTable table;
+
+    public ZnodeCommand(Input in, ZnodeTable table) {
+        request = ZnodeCodec.read(in);
+        this.table = table;
+    }
+
+    @Override
+    public int level() {
+        return FeatureLevel.TREE;
+    }
+
+    @Override
+    public RequiredRights needs() {
+        return new RequiredRights("change ZooKeeper's tree").write(ZnodeKeys.ALL);
+    }
+
+    @Override
+    public Growth growth(boolean overfull) {
+        if (!(request instanceof ZnodeRequest.Write write)) {
+            boolean isNew = ((ZnodeRequest.Attach) request).isNew();
+            return isNew ? Growth.of(Growth.ofKey(NAME_BYTES, NAME_BYTES, true), Reserve.TREE_SESSIONS) : Growth.NONE;
+        }
+        long bytes = 0;
+        boolean isLeased = true;
+        for (ZnodeOp op : write.ops()) {
+            // An earlier part may delete what a later one replaces, but then it frees as much.
+            long more = growth(op, overfull);
+            bytes += more;
+            isLeased &= more == 0 || isSmallAndEphemeral(op);
+        }
+        return Growth.of(bytes, isLeased ? Reserve.LEASED_KEYS : Reserve.NONE);
+    }
+
+    private long growth(ZnodeOp op, boolean overfull) {
+        if (op instanceof ZnodeOp.Create create) {
+            long key = NAME_BYTES + (long) Bytes.of(create.path()).size();
+            boolean bound = create.kind() == ZnodeOp.Kind.EPHEMERAL;
+            return Growth.ofKey(key, Znode.FIXED_BYTES + create.acl().sizeBytes(), bound)
+                    + Growth.ofKey(key, Math.max(0, Znode.lengthOf(create.data())), bound);
+        } else if (op instanceof ZnodeOp.SetData set) {
+            Znode before = overfull ? null : table.stored(set.path());
+            return Math.max(0, Znode.lengthOf(set.data()) - (before == null ? 0 : before.dataLength()));
+        }
+        return op instanceof ZnodeOp.SetAcl set ? set.acl().sizeBytes() : 0;
+    }
+
+    /** Locks and elections go on in a full store. */
+    private static boolean isSmallAndEphemeral(ZnodeOp op) {
+        return op instanceof ZnodeOp.Create create
+                && create.kind() == ZnodeOp.Kind.EPHEMERAL
+                && Znode.lengthOf(create.data()) <= Reserve.LEASED_VALUE_BYTES
+                && Znode.FIXED_BYTES + create.acl().sizeBytes() <= Reserve.LEASED_VALUE_BYTES;
+    }
+
+    @Override
+    public void apply(Applied at, Output answer) {
+        if (request instanceof ZnodeRequest.Write write) {
+            table.write(at, write);
+        } else {
+            table.attach((ZnodeRequest.Attach) request);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.murmuration.consensus.znode;
+
+import io.murmuration.consensus.api.Bytes;
+import java.util.List;
+
+/** The rules for the paths of znodes. */
+public final class ZnodePaths {
+
+    public static final String ROOT = "/";
+
+    /** Bytes of a path. It then fits a key. */
+    private static final int MAX_BYTES = 4_000;
+
+    static final String SYSTEM = "/zookeeper";
+    static final String QUOTAS = "/zookeeper/quota";
+    static final String CONFIG = "/zookeeper/config";
+
+    /** The znodes that exist from the beginning and cannot be deleted, parents first. */
+    public static final List<String> FIXED = List.of(ROOT, SYSTEM, CONFIG, QUOTAS);
+
+    private ZnodePaths() {}
+
+    /** Returns what precedes the last slash, which the path must have. */
+    public static String parentOf(String path) {
+        int slash = path.lastIndexOf('/');
+        return slash == 0 ? ROOT : path.substring(0, slash);
+    }
+
+    /** Returns whether the path has a parent to look for. ZooKeeper checks this first. */
+    public static boolean hasParent(String path) {
+        return path.indexOf('/') >= 0 && path.indexOf(0) < 0;
+    }
+
+    /** Returns whether the path does not fit a key. ZooKeeper has no such limit. */
+    public static boolean isTooLong(String path) {
+        return path.length() > MAX_BYTES / 3 && Bytes.of(path).size() > MAX_BYTES;
+    }
+
+    /** Returns whether ZooKeeper allows this path. */
+    public static boolean isValid(String path) {
+        if (!path.startsWith(ROOT) || path.length() == 1) {
+            return path.equals(ROOT);
+        }
+        int name = 1;
+        for (int i = 1; i <= path.length(); i++) {
+            char next = i < path.length() ? path.charAt(i) : '/';
+            if (next == '/') {
+                if (i - name <= 2 && path.regionMatches(name, "..", 0, i - name)) {
+                    return false;
+                }
+                name = i + 1;
+            } else if (Character.isISOControl(next) || (next >= 0xd800 && next <= 0xf8ff) || next >= 0xfff0) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,32 @@
+package io.murmuration.consensus.znode;
+
+import io.murmuration.consensus.api.Bytes;
+import java.util.List;
+
+/**
+ * What the port asks of the tree for one connection. The result goes to the {@link ZnodeListener}
+ * of each replica, and not into the response.
+ */
+public sealed interface ZnodeRequest {
+
+    long session();
+
+    /** Returns the number of the connection, which no other one in the cluster has. */
+    long connection();
+
+    /**
+     * Makes the connection the one of its session. Writes of former connections are refused from
+     * then on.
+     *
+     * @param session an open lease
+     * @param isNew whether the lease was just created, so that it has no password yet
+     * @param passwordHash neither the log nor the store has the password itself
+     */
+    record Attach(long session, long connection, boolean isNew, Bytes passwordHash) implements ZnodeRequest {}
+
+    /**
+     * Applies all operations at one revision, or none. Without any, it only shows that the replica
+     * has reached this place in the log.
+     */
+    record Write(long session, long connection, List<Identity> shown, List<ZnodeOp> ops) implements ZnodeRequest {}
+}

@@ -1,0 +1,245 @@
+package io.murmuration.consensus.znode;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.KeyStore;
+import io.murmuration.consensus.znode.ZnodeListener.Outcome;
+import io.murmuration.consensus.znode.ZnodeListener.Result;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * ZooKeeper's tree in a store. A zxid is a revision of the store, and a session is one of its
+ * leases. Single-threaded: the port reads the tree on the thread of the replica, between two
+ * commands.
+ */
+public final class ZnodeTable {
+
+    /** Ephemeral znodes of one session, which all go at one revision. */
+    public static final int MAX_EPHEMERALS = Limits.DELETIONS;
+
+    private static final String USAGE = "/zookeeper_stats";
+    private static final String LIMITS = "/zookeeper_limits";
+    private static final AccessList READ_ONLY =
+            new AccessList(List.of(new AccessList.Entry(AccessList.READ, Identity.ANYONE)));
+
+    private final KeyStore keys;
+    private final ZnodeListener listener;
+    private final EmptyContainers containers;
+
+    public ZnodeTable(KeyStore keys, ZnodeListener listener) {
+        this.keys = keys;
+        this.listener = listener;
+        containers = new EmptyContainers(keys);
+    }
+
+    /** Returns the zxid of the last change that this replica has applied. */
+    public long zxid() {
+        return keys.revision();
+    }
+
+    private ZnodeDraft draft() {
+        return new ZnodeDraft(keys, zxid() + 1);
+    }
+
+    void attach(ZnodeRequest.Attach request) {
+        Bytes key = ZnodeKeys.session(request.session());
+        KeyValue known = keys.get(key);
+        boolean fits = known == null
+                ? request.isNew() && keys.isLive(request.session())
+                : known.value().startsWith(request.passwordHash());
+        if (!fits) {
+            listener.applied(request, new Outcome(zxid(), List.of(), ZnodeError.SESSION_EXPIRED));
+            return;
+        }
+        if (stored(ZnodePaths.ROOT) == null) {
+            plant();
+        }
+        Output value = new Output(request.passwordHash().size() + Long.BYTES);
+        keys.put(
+                key,
+                value.bytes(request.passwordHash()).i8(request.connection()).toValue(),
+                request.session());
+        listener.applied(request, new Outcome(zxid() + 1, List.of(), null));
+    }
+
+    /** Creates the znodes that a new ZooKeeper has, with the fields that they have there. */
+    private void plant() {
+        ZnodeDraft draft = draft();
+        for (String path : ZnodePaths.FIXED) {
+            int children = path.equals(ZnodePaths.ROOT) ? 1 : path.equals(ZnodePaths.SYSTEM) ? 2 : 0;
+            boolean isConfig = path.equals(ZnodePaths.CONFIG);
+            Znode znode = new Znode(
+                    0,
+                    0,
+                    new Znode.Data(0, 0, 0, 0),
+                    new Znode.Children(0, 0, children),
+                    isConfig ? -1 : 0,
+                    isConfig ? READ_ONLY : AccessList.OPEN,
+                    0,
+                    false);
+            draft.put(path, znode, Bytes.EMPTY);
+        }
+        draft.commit(listener);
+    }
+
+    void write(Applied at, ZnodeRequest.Write request) {
+        List<Result> results = new ArrayList<>(request.ops().size());
+        ZnodeDraft draft = draft();
+        ZnodeError error = null;
+        try {
+            checkConnection(request);
+            ZnodeWrite write = new ZnodeWrite(draft, at.wallMillis(), request, countEphemerals(request.session()));
+            for (ZnodeOp op : request.ops()) {
+                results.add(write.apply(op));
+            }
+            draft.reserve();
+        } catch (ZnodeError.Thrown failed) {
+            error = failed.error();
+        } catch (CoordinationException full) {
+            results.clear();
+            error = ZnodeError.QUOTA_EXCEEDED;
+        }
+        boolean changed = error == null && commit(draft, at);
+        listener.applied(request, new Outcome(changed ? draft.zxid() : zxid(), results, error));
+    }
+
+    /** A write that a client has given up must not overtake those of its next connection. */
+    private void checkConnection(ZnodeRequest request) {
+        KeyValue session = keys.get(ZnodeKeys.session(request.session()));
+        if (session == null) {
+            throw ZnodeError.SESSION_EXPIRED.exception();
+        }
+        Bytes value = session.value();
+        if (ByteBuffer.wrap(value.toArray()).getLong(value.size() - Long.BYTES) != request.connection()) {
+            throw ZnodeError.SESSION_MOVED.exception();
+        }
+    }
+
+    private boolean commit(ZnodeDraft draft, Applied at) {
+        containers.note(draft, at.logNanos());
+        return draft.commit(listener);
+    }
+
+    /** Deletes these keys of sessions that have ended, and changes the parents of their znodes. */
+    public void sessionsEnded(Applied at, List<Bytes> bound) {
+        ZnodeDraft draft = draft();
+        List<Long> sessions = new ArrayList<>();
+        for (Bytes key : bound) {
+            KeyValue session = ZnodeKeys.isSession(key) ? keys.get(key) : null;
+            if (session != null) {
+                sessions.add(session.session());
+                keys.delete(key);
+            } else if (ZnodeKeys.isData(key)) {
+                draft.delete(ZnodeKeys.pathOfData(key));
+            }
+        }
+        commit(draft, at);
+        sessions.forEach(session -> listener.sessionEnded(session, draft.zxid()));
+    }
+
+    /** Returns the log time at which a container is looked at; {@link Long#MAX_VALUE} = never. */
+    public long dueNanos() {
+        return containers.dueNanos();
+    }
+
+    /** Deletes the containers that have stayed empty. */
+    public void elapsed(Applied at) {
+        ZnodeDraft draft = draft();
+        containers.elapsed(draft, at.logNanos());
+        draft.commit(listener);
+    }
+
+    @Nullable
+    Znode stored(String path) {
+        KeyValue entry = keys.get(ZnodeKeys.node(path));
+        return entry == null ? null : Znode.of(entry);
+    }
+
+    /** Returns the fields of a znode; null if there is none. */
+    public @Nullable Znode find(String path) {
+        Znode znode = stored(path);
+        Bytes usage = znode == null ? null : usage(path);
+        if (znode == null || usage == null) {
+            return znode;
+        }
+        Znode.Data data = znode.data();
+        return znode.with(new Znode.Data(data.mzxid(), data.mtime(), data.version(), usage.size()));
+    }
+
+    /** Returns the data of a znode that {@link #find} has returned. */
+    public @Nullable Bytes data(String path, Znode znode) {
+        if (znode.data().length() < 0) {
+            return null;
+        }
+        Bytes usage = usage(path);
+        KeyValue entry = usage == null ? keys.get(ZnodeKeys.data(path)) : null;
+        return entry == null ? usage : entry.value();
+    }
+
+    /**
+     * Returns what is used of a quota, if this znode is the one that shows it. It is counted when
+     * it is read, so that quotas cost writes nothing.
+     */
+    private @Nullable Bytes usage(String path) {
+        if (!path.endsWith(USAGE) || !path.startsWith(ZnodePaths.QUOTAS + "/")) {
+            return null;
+        }
+        String quota = ZnodePaths.parentOf(path);
+        if (stored(quota + LIMITS) == null) {
+            return null;
+        }
+        String counted = quota.substring(ZnodePaths.QUOTAS.length());
+        Znode top = stored(counted);
+        long[] bytes = {top == null ? 0 : top.dataLength()};
+        keys.scan(ZnodeKeys.below(counted), entry -> {
+            bytes[0] += Znode.of(entry).dataLength();
+            return true;
+        });
+        return Bytes.of("count=" + (top == null ? 0 : 1 + countBelow(counted)) + ",bytes=" + bytes[0]);
+    }
+
+    /** Passes the names of a znode's children in UTF-8, in their order. */
+    public void children(String path, Consumer<Bytes> names) {
+        KeyRange range = ZnodeKeys.children(path);
+        int from = range.from().size();
+        keys.scan(range, entry -> {
+            byte[] key = entry.key().toArray();
+            names.accept(Bytes.wrap(Arrays.copyOfRange(key, from, key.length)));
+            return true;
+        });
+    }
+
+    /** Returns the number of all znodes below one, without visiting each. */
+    public long countBelow(String path) {
+        return keys.count(ZnodeKeys.below(path));
+    }
+
+    /** Returns the paths of a session's ephemeral znodes. */
+    public List<String> ephemerals(long session) {
+        return keys.boundTo(session).stream()
+                .filter(ZnodeKeys::isData)
+                .map(ZnodeKeys::pathOfData)
+                .toList();
+    }
+
+    /** Returns the number of a session's ephemeral znodes. */
+    public int countEphemerals(long session) {
+        // A session has one key of its own, and two for each ephemeral znode.
+        return keys.boundTo(session).size() / 2;
+    }
+
+    /** Returns the sessions of all clients of ZooKeeper in the cluster. */
+    public List<Long> sessions() {
+        return keys.all(ZnodeKeys.ALL_SESSIONS).stream().map(KeyValue::session).toList();
+    }
+}

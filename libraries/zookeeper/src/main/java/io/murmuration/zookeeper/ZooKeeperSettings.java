@@ -1,0 +1,76 @@
+package io.murmuration.zookeeper;
+
+import com.typesafe.config.Config;
+import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.znode.Identity;
+import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.SettingsReader;
+import io.murmuration.membership.member.Address;
+import io.murmuration.zookeeper.internal.server.ServerSettings;
+import java.time.Duration;
+import java.util.SortedSet;
+
+/** The settings of the port. {@code reference.conf} explains each value. */
+record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean insecure, ServerSettings server) {
+
+    static final String ROOT = "murmuration.zookeeper";
+
+    private static final SortedSet<String> KEYS = SettingsReader.keys(
+            "enabled",
+            "bind.host",
+            "bind.port",
+            "insecure",
+            "min-session-timeout",
+            "max-session-timeout",
+            "max-connections",
+            "super-digest");
+
+    static ZooKeeperSettings from(Config application) {
+        SettingsReader read = new SettingsReader(ROOT, SettingsReader.block(application, ROOT));
+        read.refuseUnknown(KEYS);
+        String host = read.parsed(
+                "bind.host", "must be a name or an IP address without a port", text -> new Address(text, 1).host());
+        int port = read.wholeNumber("bind.port");
+        if (port < 0 || port > 65_535) {
+            throw read.bad("bind.port", "must be from 0 to 65535");
+        }
+        boolean insecure = read.onOff("insecure");
+        if (!insecure
+                && !Address.isLoopback(host)
+                && SecuritySettings.from(application).keys() == null) {
+            throw read.bad(
+                    "bind.host",
+                    "is reachable from other machines, and any of them could change the tree: give the cluster keys, "
+                            + "or set insecure = on if the network is trusted");
+        }
+        return new ZooKeeperSettings(
+                read.onOff("enabled"), host, port, insecure, server(read, HeapShares.of(application)));
+    }
+
+    private static ServerSettings server(SettingsReader read, HeapShares heap) {
+        Duration least = read.duration("min-session-timeout");
+        Duration most = read.duration("max-session-timeout");
+        if (least.compareTo(Duration.ofSeconds(1)) < 0 || least.compareTo(Duration.ofHours(1)) > 0) {
+            throw read.bad("min-session-timeout", "must be from 1 s to 1 h");
+        }
+        if (most.compareTo(least) < 0 || most.compareTo(Duration.ofHours(1)) > 0) {
+            throw read.bad("max-session-timeout", "must be from min-session-timeout to 1 h");
+        }
+        int connections = read.wholeNumber("max-connections");
+        if (connections < 1) {
+            throw read.bad("max-connections", "must be at least 1");
+        }
+        String superDigest = read.text("super-digest");
+        if (!superDigest.isEmpty() && !new Identity(Identity.DIGEST, superDigest).isValid()) {
+            // The value is left out: it may be a password.
+            throw new IllegalArgumentException(ROOT + ".super-digest must be empty, or a name, a colon and a hash");
+        }
+        return new ServerSettings(
+                (int) least.toMillis(),
+                (int) most.toMillis(),
+                connections,
+                superDigest,
+                heap.part(8, 8, 1_024),
+                heap.part(8, 4, 4_096));
+    }
+}

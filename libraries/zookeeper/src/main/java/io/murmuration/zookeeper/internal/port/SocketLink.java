@@ -1,0 +1,153 @@
+package io.murmuration.zookeeper.internal.port;
+
+import io.murmuration.consensus.transport.ByteStream;
+import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.security.key.Subject;
+import io.murmuration.zookeeper.internal.server.Closing;
+import io.murmuration.zookeeper.internal.server.Connection;
+import io.murmuration.zookeeper.internal.server.Link;
+import io.murmuration.zookeeper.internal.server.Server;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import org.jspecify.annotations.Nullable;
+
+/** The socket of one client, with or without TLS. */
+final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
+
+    /** Bytes that one turn writes to a socket. */
+    private static final int MAX_WRITTEN = 1 << 20;
+
+    private final Sockets sockets;
+    private final Server server;
+    private final SocketChannel channel;
+    private final ByteStream stream;
+    private final InetSocketAddress client;
+    private final SelectionKey key;
+    private final Connection connection;
+    private boolean isAdmitted;
+    private boolean hasRead;
+    private boolean isReading = true;
+    private boolean isBlocked;
+
+    SocketLink(Sockets sockets, SocketChannel channel, ByteStream stream) throws IOException {
+        this.sockets = sockets;
+        this.channel = channel;
+        this.stream = stream;
+        server = sockets.server;
+        client = (InetSocketAddress) channel.getRemoteAddress();
+        key = EventLoop.current().register(channel, SelectionKey.OP_READ, this);
+        connection = server.opened(this);
+    }
+
+    void start() {
+        stream.start(this);
+    }
+
+    @Override
+    public InetSocketAddress client() {
+        return client;
+    }
+
+    @Override
+    public void secured(@Nullable Subject peer) {
+        isAdmitted = peer != null || sockets.admitsPlain;
+        if (!isAdmitted) {
+            refused("it does not use TLS; give it a certificate, or set murmuration.zookeeper.insecure = on");
+        }
+    }
+
+    @Override
+    public void refused(String why) {
+        server.close(connection, Closing.REFUSED, why);
+    }
+
+    @Override
+    public void resumed() {
+        if (key.isValid()) {
+            read();
+            listen();
+        }
+    }
+
+    @Override
+    public void failed(String why) {
+        server.close(connection, isAdmitted ? Closing.DONE : Closing.REFUSED, why);
+    }
+
+    @Override
+    public void ready(SelectionKey ready) {
+        if (key.isValid() && key.isWritable()) {
+            isBlocked = false;
+            server.writable(connection);
+        }
+        resumed();
+    }
+
+    private void read() {
+        try {
+            // The first message is not acted on if the end of the connection follows it.
+            int reads = hasRead ? 1 : 2;
+            int count = 1;
+            while (isReading && count > 0 && (reads-- > 0 || stream.hasMore())) {
+                count = stream.read(sockets.scratch.clear());
+                if (count > 0 && isAdmitted) {
+                    hasRead = true;
+                    server.received(connection, sockets.scratch.flip());
+                } else if (count < 0) {
+                    isReading = false;
+                    server.inputOver(connection);
+                }
+            }
+            isBlocked |= !stream.flush();
+        } catch (IOException e) {
+            failed(e.toString());
+        }
+    }
+
+    @Override
+    public void write(ByteBuffer bytes) {
+        try {
+            while (!isBlocked && bytes.hasRemaining()) {
+                int length = Math.min(bytes.remaining(), sockets.scratch.capacity());
+                int count = stream.write(sockets.scratch
+                        .clear()
+                        .put(bytes.slice(bytes.position(), length))
+                        .flip());
+                bytes.position(bytes.position() + count);
+                isBlocked = count < length || !stream.flush() || bytes.position() >= MAX_WRITTEN;
+            }
+            listen();
+        } catch (IOException e) {
+            isBlocked = true;
+            EventLoop.current().execute(() -> failed(e.toString()));
+        }
+    }
+
+    @Override
+    public void setReading(boolean wanted) {
+        isReading = wanted;
+        listen();
+        if (wanted && stream.hasMore()) {
+            EventLoop.current().execute(this::resumed);
+        }
+    }
+
+    private void listen() {
+        int wanted =
+                (isReading && !stream.isBusy() ? SelectionKey.OP_READ : 0) | (isBlocked ? SelectionKey.OP_WRITE : 0);
+        if (key.isValid() && key.interestOps() != wanted) {
+            key.interestOps(wanted);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (channel.isOpen()) {
+            stream.end();
+            Sockets.closeQuietly(channel);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.murmuration.zookeeper.internal.server;
+
+import io.murmuration.zookeeper.internal.server.Connection.Stage;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The connections of a server: which have work, what they take of the heap, and why they end. */
+final class Connections {
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.murmuration.zookeeper.ZooKeeperPort");
+
+    /** Each reason for closing is logged once in this time. */
+    private static final long QUIET_NANOS = 10_000_000_000L;
+
+    private final Server.Effects effects;
+    private final long maxBytes;
+    private final Map<Long, Connection> byNumber = new LinkedHashMap<>();
+    private final ArrayDeque<Connection> ready = new ArrayDeque<>();
+    private final Map<Closing, Long> closed = new EnumMap<>(Closing.class);
+    private final Map<Closing, Long> loggedNanos = new EnumMap<>(Closing.class);
+    private long lastNumber;
+    private long heapBytes;
+    private @Nullable Connection spared;
+    private long mostSparedBytes;
+
+    Connections(Server.Effects effects, long maxBytes, RandomGenerator random) {
+        this.effects = effects;
+        this.maxBytes = maxBytes;
+        lastNumber = random.nextLong();
+    }
+
+    Connection add(Link link) {
+        Connection connection = new Connection(++lastNumber, link, this::grown, effects.nowNanos());
+        byNumber.put(connection.number, connection);
+        return connection;
+    }
+
+    /** Returns a connection that is not closed; null if this server has none of that number. */
+    @Nullable
+    Connection find(long number) {
+        Connection connection = byNumber.get(number);
+        return connection == null || connection.stage == Stage.CLOSED ? null : connection;
+    }
+
+    /** Returns all connections, with the closed ones that have not had their last turn. */
+    Collection<Connection> all() {
+        return byNumber.values();
+    }
+
+    /** Gives a connection a turn soon. */
+    void wake(Connection connection) {
+        if (!connection.isReady) {
+            connection.isReady = true;
+            ready.add(connection);
+            effects.wake();
+        }
+    }
+
+    int countReady() {
+        return ready.size();
+    }
+
+    Connection nextReady() {
+        Connection connection = ready.remove();
+        connection.isReady = false;
+        return connection;
+    }
+
+    void grown(long bytes) {
+        heapBytes += bytes;
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /**
+     * Closes the connections that take the most, until all fit. The one that has last got an answer
+     * of half the limit or more does not count: what the tree has accepted can be read.
+     */
+    void fit() {
+        while (heapBytes - sparedBytes() > maxBytes) {
+            Connection largest = all().stream()
+                    .max(Comparator.comparingLong(each -> each.heapBytes() - (each == spared ? sparedBytes() : 0)))
+                    .orElseThrow();
+            close(largest, Closing.BUFFERS, "");
+        }
+    }
+
+    /** A request has been answered, which may have taken much. */
+    void answered(Connection connection) {
+        if (connection.output.heapBytes() > maxBytes / 2) {
+            spared = connection;
+            mostSparedBytes = connection.output.heapBytes();
+        }
+        fit();
+    }
+
+    private long sparedBytes() {
+        return spared == null ? 0 : Math.min(mostSparedBytes, spared.output.heapBytes());
+    }
+
+    /**
+     * Frees what a connection holds. Its socket and its watches go in its next turn, so this may be
+     * called while watches fire.
+     */
+    void close(Connection connection, Closing why, String detail) {
+        if (connection.stage == Stage.CLOSED) {
+            return;
+        }
+        connection.stage = Stage.CLOSED;
+        connection.input.clear();
+        connection.output.clear();
+        heapBytes -= connection.writeBytes;
+        connection.writeBytes = 0;
+        wake(connection);
+        closed.merge(why, 1L, Long::sum);
+        Long last = loggedNanos.get(why);
+        if (!why.text.isEmpty() && (last == null || effects.nowNanos() - last >= QUIET_NANOS)) {
+            loggedNanos.put(why, effects.nowNanos());
+            LOG.warn(
+                    "connection of a ZooKeeper client closed: client={} session={} times={} reason={}",
+                    connection.link.client(),
+                    Long.toHexString(connection.session),
+                    closed.get(why),
+                    detail.isEmpty() ? why.text : why.text + ": " + detail);
+        }
+    }
+
+    void remove(Connection connection) {
+        byNumber.remove(connection.number);
+    }
+
+    /** Returns how many connections were closed for each reason. */
+    Map<Closing, Long> closed() {
+        return new EnumMap<>(closed);
+    }
+}

@@ -1,0 +1,101 @@
+package io.murmuration.zookeeper.internal.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.testkit.cluster.Cluster;
+import io.murmuration.testkit.cluster.ClusterSettings;
+import io.murmuration.testkit.cluster.Node;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Sessions and writes while nodes fail. */
+class ThreeServersTest {
+
+    private final Cluster cluster = Cluster.start(ClusterSettings.of(3));
+    private final Node leader = cluster.leader();
+    private final List<TestPort> followers = cluster.nodes().stream()
+            .filter(node -> !node.equals(leader))
+            .map(node -> new TestPort(cluster, node))
+            .toList();
+    private final TestClient ann = followers.get(0).connect();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aSessionMovesWithItsZnodesAndIsToldWhatItHasMissed() {
+        ann.create("/ann", TestClient.EPHEMERAL);
+        long seen = ann.ask(Types.CREATE, TestClient.creation("/a", "", 0)).zxid();
+        cluster.faults().crash(followers.get(0).node);
+        followers.get(1).connect().ask(Types.SET_DATA, TestClient.change("/a", "1", 0));
+
+        TestClient moved = ann.moveTo(followers.get(1));
+        moved.ask(
+                Types.SET_WATCHES,
+                out -> out.i8(seen).texts(List.of("/a", "/ann")).i4(0).texts(List.of("/")));
+
+        assertThat(moved.stat("/ann").owner()).isEqualTo(ann.session).isEqualTo(moved.session);
+        assertThat(moved.events()).containsExactly("changed /a");
+        moved.delete("/ann");
+        assertThat(moved.events()).containsExactly("changed /a", "deleted /ann", "children /");
+    }
+
+    @Test
+    void aWriteThatTheClientHasGivenUpRemovesNothingLater() {
+        ann.create("/a", TestClient.PERSISTENT);
+        cluster.faults().pause(followers.get(0).node);
+        ann.send(Types.DELETE, out -> out.text("/a").i4(-1));
+        TestClient moved = ann.moveTo(followers.get(1));
+
+        cluster.faults().resume(followers.get(0).node);
+
+        assertThat(ann.answer()).isNull();
+        cluster.time().advance(Duration.ofSeconds(2));
+        moved.sync();
+        assertThat(moved.stat("/a")).isNotNull();
+    }
+
+    @Test
+    void writesKeepTheirOrderWhileTheLeaderPauses() {
+        ann.create("/a", TestClient.PERSISTENT);
+        for (int version = 0; version < 300; version++) {
+            ann.send(Types.SET_DATA, TestClient.change("/a", "", version));
+            cluster.time().advance(Duration.ofMillis(10));
+            if (version == 50) {
+                cluster.faults().pause(leader);
+            }
+        }
+
+        for (int version = 0; version < 300; version++) {
+            assertThat(ann.answer().error())
+                    .as("the error of version %d", version)
+                    .isZero();
+        }
+    }
+
+    @Test
+    void aNodeThatIsCutOffAnswersNothingAndClosesLongBeforeTheSessionEnds() {
+        ann.create("/lock", TestClient.EPHEMERAL);
+        TestClient bob = followers.get(1).connect();
+        cluster.time().advance(Duration.ofMillis(4_500));
+
+        cluster.faults().isolate(followers.get(0).node);
+
+        assertThat(ann.ask(Types.PING, out -> {})).isNull();
+        assertThat(bob.stat("/lock")).isNotNull();
+        assertThat(new TestClient(followers.get(0)).connect(0, null, 0)).isZero();
+    }
+
+    @Test
+    void aClientThatHasSeenALaterZxidIsSentAway() {
+        TestClient ahead = new TestClient(followers.get(0));
+
+        assertThat(ahead.connect(ann.session, ann.password, 1L << 40)).isZero();
+        assertThat(ahead.password).as("an answer").isNull();
+        ann.sync();
+    }
+}
