@@ -41,6 +41,7 @@ class DocumentsTest {
     private static final String CONFIG = "libraries/config/src/main/resources/reference.conf";
     private static final String SERVICES = "libraries/services/src/main/resources/reference.conf";
     private static final String ETCD = "libraries/etcd/src/main/resources/reference.conf";
+    private static final String ZOOKEEPER = "libraries/zookeeper/src/main/resources/reference.conf";
     private static final String SETTINGS = "membership/src/main/resources/reference.conf";
     private static final String ROOT = "murmuration.membership.";
     private static final String LAN = ROOT + "profiles.lan.";
@@ -242,6 +243,8 @@ class DocumentsTest {
                         documents.top().resolve(SERVICES).toFile()))
                 .withFallback(
                         ConfigFactory.parseFile(documents.top().resolve(ETCD).toFile()))
+                .withFallback(ConfigFactory.parseFile(
+                        documents.top().resolve(ZOOKEEPER).toFile()))
                 .resolve()
                 .getConfig("murmuration")
                 .entrySet()
