@@ -103,6 +103,7 @@ public record CoordinationSettings(
             "replica-dispatcher",
             "client-dispatcher",
             "aside-dispatcher",
+            "proxy-dispatcher",
             "check-dispatcher");
 
     /** Whether a node votes or only sends requests. */

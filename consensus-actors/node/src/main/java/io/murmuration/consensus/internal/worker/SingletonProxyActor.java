@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.worker;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
@@ -20,6 +21,8 @@ import io.murmuration.consensus.worker.ProxyBuffer;
 import io.murmuration.consensus.worker.WorkerLocation;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +77,10 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     /** Describes the worker. */
     record Plan<M>(String worker, Class<M> type, WorkerSettings<M> settings) {}
 
+    /** A proxy runs on the thread of its sender, so it neither blocks nor calls the application. */
+    static final DispatcherSelector DISPATCHER =
+            DispatcherSelector.fromConfig("murmuration.consensus.proxy-dispatcher");
+
     private static final Logger LOG = LoggerFactory.getLogger(SingletonProxyActor.class);
     private static final Duration REPORT = Duration.ofSeconds(1);
 
@@ -108,6 +115,7 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     private Set<String> unreachable = Set.of();
     private String conflict = "";
     private String outOfReach = "";
+    private CompletionStage<Void> told = CompletableFuture.completedStage(null);
     private long lost;
     private String why = "";
 
@@ -172,7 +180,8 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
 
     private Behavior<Object> onRefuse(Refuse refuse) {
         conflict = refuse.why();
-        ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Refused(plan.worker(), conflict));
+        WorkerEvent refused = new WorkerEvent.Refused(plan.worker(), conflict);
+        elsewhere(() -> ListenerCalls.tell(plan.settings().listener(), refused));
         return lose(buffer.clear(), conflict);
     }
 
@@ -216,10 +225,19 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onReport() {
-        LOG.warn("messages dropped: worker={} count={} reason={}", plan.worker(), lost, why);
-        ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Dropped(plan.worker(), lost, why));
+        long count = lost;
+        String reason = why;
+        elsewhere(() -> {
+            LOG.warn("messages dropped: worker={} count={} reason={}", plan.worker(), count, reason);
+            ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Dropped(plan.worker(), count, reason));
+        });
         lost = 0;
         return this;
+    }
+
+    /** Runs work on Akka's default dispatcher, after all that was given before. */
+    private void elsewhere(Runnable work) {
+        told = told.thenRunAsync(work, getContext().getSystem().executionContext());
     }
 
     private Behavior<Object> onPostStop() {

@@ -373,7 +373,7 @@ public final class Workers {
     }
 
     private ActorRef<Object> proxy(Behavior<Object> behavior) {
-        ActorRef<Object> proxy = spawn(behavior, "proxy");
+        ActorRef<Object> proxy = system.systemActorOf(behavior, actorName("proxy"), SingletonProxyActor.DISPATCHER);
         proxy.tell(new SingletonProxyActor.Reports(undelivered()));
         unreachableNodes().add(proxy);
         return proxy;
