@@ -26,15 +26,19 @@ final class CommitNotices {
         this.sender = sender;
     }
 
-    /** Sends a packet, now or later. */
-    void send(Packet packet) {
+    /**
+     * Sends a packet, now or later.
+     *
+     * @param isAwaited whether a client of the peer waits until that learns of the commit
+     */
+    void send(Packet packet, boolean isAwaited) {
         if (packet instanceof Packet.ToReplica message && message.message() instanceof AppendEntries append) {
             Packet.ToReplica former = waiting;
             waiting = null;
             if (former != null && former.group() != message.group()) {
                 sender.accept(former);
             }
-            if (append.entries().isEmpty()) {
+            if (append.entries().isEmpty() && !isAwaited) {
                 hold(message);
                 return;
             }

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.transport;
 
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
@@ -34,6 +35,8 @@ final class Incoming implements Connection.Owner {
     private @Nullable Subject peer;
     private boolean owesPong; // a ping arrived while the socket was blocked
     private long id;
+    private String node = "";
+    private boolean awaitsCommits;
 
     Incoming(SocketTransport transport, SocketShared shared, SelectionKey key) {
         this.transport = transport;
@@ -151,6 +154,7 @@ final class Incoming implements Connection.Owner {
                 return;
             }
             greeted = true;
+            node = greeting.node();
             id = transport.enter(connection, this);
             shared.counts.connectionsOpened++;
             connection.handshakeDone();
@@ -182,12 +186,31 @@ final class Incoming implements Connection.Owner {
     public void received(List<Packet> packets) {
         Subject user = peer != null && peer.kind() == Subject.Kind.USER ? peer : null;
         if (user == null) {
+            noteCommands(packets);
             shared.receiver.received(id, packets);
         } else if (PeerNames.areRequests(packets)) {
             shared.receiver.received(id, PeerNames.asUser(Caller.user(user.name(), host), packets));
         } else {
             refuse("user " + user.name() + " sent a message that only nodes may send");
         }
+    }
+
+    private void noteCommands(List<Packet> packets) {
+        for (int i = packets.size() - 1; i >= 0; i--) {
+            if (packets.get(i) instanceof Packet.Ask ask && ask.request() instanceof Request.Command command) {
+                awaitCommits(command.inOrder());
+                return;
+            }
+        }
+    }
+
+    private void awaitCommits(boolean awaits) {
+        if (awaits && !awaitsCommits) {
+            shared.awaitingCommits.add(node);
+        } else if (!awaits && awaitsCommits) {
+            shared.awaitingCommits.remove(node);
+        }
+        awaitsCommits = awaits;
     }
 
     @Override
@@ -215,6 +238,7 @@ final class Incoming implements Connection.Owner {
 
     private void gone(String why) {
         queue.clear();
+        awaitCommits(false);
         transport.left(this);
         if (greeted) {
             transport.exit(id);

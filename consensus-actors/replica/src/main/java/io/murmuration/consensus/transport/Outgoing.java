@@ -61,6 +61,7 @@ final class Outgoing implements Connection.Owner {
     private final Lane lane;
     private final OutQueue queue;
     private final CommitNotices notices;
+    private String node = "";
     private State state = State.IDLE;
     private long attempt; // distinguishes the callbacks of this attempt to connect from those of earlier ones
     private long deadlineNanos;
@@ -102,7 +103,7 @@ final class Outgoing implements Connection.Owner {
 
     /** Sends or queues a packet of this lane. */
     void send(Packet packet) {
-        notices.send(packet);
+        notices.send(packet, shared.awaitingCommits.contains(node));
     }
 
     private void sendNow(Packet packet) {
@@ -193,6 +194,7 @@ final class Outgoing implements Connection.Owner {
                     && !observed.welcomed(welcome.uid(), welcome.address(), Objects.requireNonNull(dialled))) {
                 fail("another process, or at another address", false);
             } else {
+                node = welcome.node();
                 opened();
             }
         } else if (frame instanceof LinkFrame.Goodbye && observed != null) {

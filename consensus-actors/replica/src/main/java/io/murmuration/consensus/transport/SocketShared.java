@@ -6,6 +6,8 @@ import io.murmuration.consensus.wire.PacketCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,12 @@ final class SocketShared {
     final Outages outages = new Outages();
     final TransportCounts counts = new TransportCounts();
     final int maxFrameBytes = PacketCodec.MAX_BYTES;
+
+    /**
+     * The nodes whose last command was one in order. ZooKeeper's port answers such a write when its
+     * own replica has applied it, so these nodes get their {@link CommitNotices} at once.
+     */
+    final Set<String> awaitingCommits = new HashSet<>();
 
     /** The uid of this process; 0 until it is known. */
     long uid;
