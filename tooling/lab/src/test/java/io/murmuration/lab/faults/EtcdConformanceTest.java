@@ -1,16 +1,16 @@
 package io.murmuration.lab.faults;
 
+import static io.murmuration.lab.faults.CaseRun.chosen;
+import static io.murmuration.lab.faults.CaseRun.skipUnless;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.murmuration.lab.build.Programs;
+import io.murmuration.lab.faults.CaseRun.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
@@ -42,7 +42,6 @@ class EtcdConformanceTest {
     /** Three nodes whose leader is killed before the case, for those that kill none. */
     private static final String TWO = "two";
 
-    private static final long MINUTES = 15;
     private static final int PACKAGE_MISSING = 2;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -54,13 +53,6 @@ class EtcdConformanceTest {
                 .flatMap(name -> clusters.stream()
                         .filter(cluster -> !(cluster.equals(TWO) && KILLING.contains(name)))
                         .map(cluster -> Arguments.of(name, cluster)));
-    }
-
-    private static List<String> chosen(String property, String usual, List<String> all) {
-        String given = System.getProperty(property, usual);
-        List<String> chosen = given.equals("all") ? all : List.of(given.split(",", -1));
-        assertThat(chosen).as("-D" + property).isSubsetOf(all);
-        return chosen;
     }
 
     @ParameterizedTest(name = "{0} on {1}")
@@ -117,10 +109,7 @@ class EtcdConformanceTest {
 
     /** Returns the script that runs a case; skips the test if it cannot run here. */
     private Path program(String name) throws IOException, InterruptedException {
-        Path all = Programs.top().resolve(System.getProperty("murmuration.conformance", "../shared/conformance"));
-        Path program = all.resolve(name.equals("etcdctl") ? "etcdctl/replay" : "etcd-clients/run")
-                .normalize();
-        skipUnless(Files.exists(program), "no conformance cases in " + program.getParent());
+        Path program = CaseRun.script(name.equals("etcdctl") ? "etcdctl/replay" : "etcd-clients/run");
         skipUnless(Files.exists(Path.of("/usr/bin/python3")), "no /usr/bin/python3 for the case " + name);
         if (name.equals("gateway")) {
             skipUnless(run(folder, List.of("sh", "-c", "curl --version")).code() == 0, "no curl on the PATH");
@@ -131,37 +120,9 @@ class EtcdConformanceTest {
         return program;
     }
 
-    /** Skips the test with one line. */
-    static void skipUnless(boolean holds, String missing) {
-        if (!holds) {
-            System.out.println(missing.replaceFirst("^FAILS ", "") + ": skipped");
-        }
-        assumeTrue(holds, missing);
-    }
-
-    private record Ended(int code, String printed) {
-
-        String lastLine() {
-            return printed.lines().reduce("", (earlier, later) -> later);
-        }
-    }
-
     private Ended run(Path in, List<String> command) throws IOException, InterruptedException {
-        Path output = folder.resolve("case.log");
-        Process process = new ProcessBuilder(command)
-                .directory(in.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            boolean ended = process.waitFor(MINUTES, TimeUnit.MINUTES);
-            String printed = Files.readString(output);
-            return ended
-                    ? new Ended(process.exitValue(), printed)
-                    : new Ended(-1, printed + "\nno end within " + MINUTES + " minutes");
-        } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+        try (CaseRun run = new CaseRun(new ProcessBuilder(command).directory(in.toFile()), folder)) {
+            return run.awaitEnd();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.murmuration.lab.faults;
 
-import static io.murmuration.lab.faults.EtcdConformanceTest.skipUnless;
+import static io.murmuration.lab.faults.CaseRun.skipUnless;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.lab.build.Programs;

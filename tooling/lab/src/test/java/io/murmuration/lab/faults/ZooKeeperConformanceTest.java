@@ -1,0 +1,130 @@
+package io.murmuration.lab.faults;
+
+import static io.murmuration.lab.faults.CaseRun.chosen;
+import static io.murmuration.lab.faults.CaseRun.skipUnless;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.lab.faults.CaseRun.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Programs that were made for ZooKeeper, each against a new cluster. The property {@code
+ * murmuration.zk.cases} chooses cases, or parts such as {@code curator/Mutex}, and {@code
+ * murmuration.zk.clusters} the clusters: both with commas, or {@code all}.
+ */
+@Tag("process")
+@ExtendWith(WholeMachine.class)
+@Tag("faults")
+class ZooKeeperConformanceTest {
+
+    private static final String CASES = "cli,kazoo,curator,published,kafka,hbase";
+
+    /** They run one by one: together they come near the four minutes that the script allows. */
+    private static final List<String> PUBLISHED =
+            List.of("published/multi", "published/watches", "published/calls", "published/curator");
+
+    /**
+     * These are given all addresses, and try again what a lost connection has left open. The others
+     * can fail when a server of ZooKeeper is killed, too: {@code cli} and {@code published} use one
+     * address, kazoo passes the loss on to the case, and the other parts of {@code curator} expect
+     * that a write takes effect once, or end with their first check.
+     */
+    private static final List<String> SURVIVING = List.of(
+            "curator/Latch",
+            "curator/Mutex",
+            "curator/ReadWrite",
+            "curator/Semaphore",
+            "curator/Sessions",
+            "kafka",
+            "hbase");
+
+    private static final String ONE = "one";
+    private static final String THREE = "three";
+
+    /** Three nodes whose leader is killed after the first check of the case. */
+    private static final String KILLED = "killed";
+
+    /** A case prints this line when it wants the servers restarted. */
+    private static final String RESTART = "waiting for a restart";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    static Stream<Arguments> runs() {
+        List<String> clusters = chosen("murmuration.zk.clusters", ONE, List.of(ONE, THREE, KILLED));
+        String given = System.getProperty("murmuration.zk.cases", "kazoo/basics");
+        return Stream.of((given.equals("all") ? CASES : given).split(",", -1))
+                .flatMap(name -> clusters.stream()
+                        .flatMap(cluster -> parts(name, cluster).map(part -> Arguments.of(part, cluster))));
+    }
+
+    private static Stream<String> parts(String name, String cluster) {
+        if (cluster.equals(KILLED)) {
+            return SURVIVING.stream().filter(part -> part.equals(name) || part.startsWith(name + "/"));
+        }
+        return name.equals("published") ? PUBLISHED.stream() : Stream.of(name);
+    }
+
+    @ParameterizedTest(name = "{0} on {1}")
+    @MethodSource("runs")
+    void aProgramForZooKeeperRunsUnchanged(String name, String cluster, TestReporter reporter) throws Exception {
+        Path script = CaseRun.script("zookeeper-clients/run");
+        try (ZooKeeperNodes nodes = new ZooKeeperNodes(cluster.equals(ONE) ? 1 : 3, folder)) {
+            nodes.start();
+
+            Ended ended = run(script, name, cluster, nodes);
+
+            skipUnless(!ended.lastLine().contains(": missing package: "), ended.lastLine());
+            assertThat(ended.code())
+                    .as("logs of the nodes in %s\n%s", folder, ended.printed())
+                    .isZero();
+            assertThat(nodes.alive())
+                    .as("nodes that run")
+                    .isEqualTo(nodes.endpoints().size() - (cluster.equals(KILLED) ? 1 : 0));
+            assertThat(nodes.errors()).isEmpty();
+            reporter.publishEntry("last line", ended.lastLine());
+        }
+    }
+
+    private Ended run(Path script, String name, String cluster, ZooKeeperNodes nodes)
+            throws IOException, InterruptedException {
+        int leader = nodes.leader();
+        // Some clients use the first address only. It is that of a follower, which is not killed.
+        List<String> endpoints = new ArrayList<>(nodes.endpoints());
+        Collections.swap(endpoints, leader, endpoints.size() - 1);
+        Path restarted = folder.resolve("restarted");
+        ProcessBuilder builder = new ProcessBuilder(script.toString(), name, String.join(",", endpoints));
+        builder.environment().put("RESTARTED", restarted.toString());
+        builder.environment().put("RESTART", "echo " + RESTART + "; until [ -e \"$RESTARTED\" ]; do sleep 0.1; done");
+        try (CaseRun run = new CaseRun(builder, folder)) {
+            if (cluster.equals(KILLED) && run.awaitLine("ok ")) {
+                nodes.process(leader).kill();
+            } else if (run.awaitLine(RESTART)) {
+                restart(nodes);
+                Files.createFile(restarted);
+            }
+            return run.awaitEnd();
+        }
+    }
+
+    private static void restart(ZooKeeperNodes nodes) throws IOException, InterruptedException {
+        for (int node = 0; node < nodes.endpoints().size(); node++) {
+            nodes.process(node).kill();
+        }
+        nodes.start();
+    }
+}
