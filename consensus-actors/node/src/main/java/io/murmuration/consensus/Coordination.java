@@ -124,6 +124,9 @@ public final class Coordination implements Extension {
     private Coordination(ActorSystem<?> system, CoordinationSettings settings, Premises environment) {
         this.settings = settings;
         this.system = system;
+        // Before the actors start: their threads would wait while another one creates the
+        // membership.
+        name = Membership.get(system).settings().name();
         reminder = new StartReminder(system);
         inbox = new ClientInbox(this::joinAndStart);
         client = system.systemActorOf(
@@ -147,7 +150,6 @@ public final class Coordination implements Extension {
                 new SharedSession(this::openSession, settings.locks().sessionTtl()),
                 this::nodeName,
                 code);
-        name = Membership.get(system).settings().name();
         manager = system.systemActorOf(ManagerActor.create(this), "murmuration-manager", Props.empty());
         workers = new Workers(
                 system,
