@@ -106,7 +106,7 @@
       .ci/run runs `slow`, `faults` (processes under faults), `upgrade` (from an earlier commit) and `consumers` (applications
       with the libraries of a trial release) too, and one of the turns, but not `long`.
     -->
-    <excludedGroups>long,slow,upgrade,faults,consumers,turn-0,turn-1,turn-2,turn-3,turn-4</excludedGroups>
+    <excludedGroups>long,slow,upgrade,faults,consumers,turn-0,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7</excludedGroups>
     <!-- Tests are short: the first compiler suffices, if it has room for its code. 4 pays with thousands of seeds. -->
     <test.jvm.tier>1</test.jvm.tier>
     <test.results>${maven.multiModuleProjectDirectory}/target/test-results</test.results>

@@ -60,7 +60,7 @@ class ClusterFormationTest {
     }
 
     @Test
-    @Tag("turn-3")
+    @Tag("turn-5")
     void nodesFormOneClusterAndOneThatLeavesTakesItsRecordAlong() {
         for (int number = 1; number <= 3; number++) {
             nodes.add(new AkkaNode(links, number, FORMING));

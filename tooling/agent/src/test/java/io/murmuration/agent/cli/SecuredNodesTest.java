@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Nodes with files that the command {@code keys} has made, and what they refuse. */
-@Tag("slow")
+@Tag("turn-7")
 class SecuredNodesTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands of services against a real cluster of one node. */
-@Tag("slow")
+@Tag("turn-7")
 class ServiceCommandTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packages that {@code deploy/package/build} makes. */
-@Tag("turn-3")
+@Tag("turn-7")
 @Tag("process")
 @Tag("consumers")
 @ExtendWith(WholeMachine.class)

@@ -35,7 +35,7 @@ class CompareAlgorithmsCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consensus", "election", "lock", "commit"})
-    @Tag("turn-4")
+    @Tag("turn-6")
     void theManualHasTheTableThatIsPrinted(String problem) throws IOException {
         assertThat(run("compare " + problem)).isEqualTo(ExitCode.OK);
 

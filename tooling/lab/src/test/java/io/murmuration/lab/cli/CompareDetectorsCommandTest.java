@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("slow")
+@Tag("turn-6")
 class CompareDetectorsCommandTest {
 
     private final StringWriter out = new StringWriter();

@@ -15,7 +15,7 @@ class ComparisonTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOSS_20", "SPLIT"})
-    @Tag("turn-4")
+    @Tag("turn-6")
     void atEqualDetectionTimeMurmurationHasTheFewestFalseDeaths(Scenario scenario) {
         List<Comparison.Row> rows = Comparison.play(SMALL, scenario);
         Outcome own = rows.get(0).outcome();
@@ -42,7 +42,7 @@ class ComparisonTest {
     }
 
     @Test
-    @Tag("turn-4")
+    @Tag("turn-6")
     void anIdleNodeSendsTheSameInALargerCluster() {
         int nodes = Math.min(Integer.getInteger("murmuration.nodes", 150), Comparison.MAX_NODES);
         Outcome.Traffic small = Comparison.idle(SMALL, Detector.MURMURATION);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that is starved or deaf neither hides a crash nor kills a member. */
-@Tag("slow")
+@Tag("turn-6")
 class SickObserversTest {
 
     private static Outcome play(Scenario scenario) {

@@ -28,7 +28,9 @@ final class CaseRun implements AutoCloseable {
                 script.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 
-    /** Returns the path of a script among the conformance cases; skips the test if it is missing. */
+    /**
+     * Returns the path of a script among the conformance cases; skips the test if it is missing.
+     */
     static Path script(String name) {
         Path all = Programs.top().resolve(System.getProperty("murmuration.conformance", "../shared/conformance"));
         Path script = all.resolve(name).normalize();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's API in a cluster that is being upgraded. */
 @Tag("upgrade")
-@Tag("turn-1")
+@Tag("turn-5")
 @ExtendWith(WholeMachine.class)
 class EtcdUpgradeTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are upgraded before the nodes, which do not know all of their commands. */
 @Tag("upgrade")
-@Tag("turn-1")
+@Tag("turn-5")
 @ExtendWith(WholeMachine.class)
 class RecipeUpgradeTest {
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The two rolling updates of docs/operation/upgrade.md, from milestone 3 to transient instances.
  */
-@Tag("turn-3")
+@Tag("turn-7")
 @Tag("upgrade")
 @ExtendWith(WholeMachine.class)
 class TransientUpgradeTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the two lines of {@code docs/reference/performance.md} that make and use an archive of
  * classes.
  */
-@Tag("turn-3")
+@Tag("turn-7")
 class ClassArchiveTest {
 
     private static final Pattern LINE = Pattern.compile("(?m)^java (.*app\\.jsa) -jar app\\.jar$");

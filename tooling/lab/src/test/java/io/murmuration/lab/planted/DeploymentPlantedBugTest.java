@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted in foundings and handovers is found by the simulator of deployments. */
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
-@Tag("turn-1")
+@Tag("turn-6")
 class DeploymentPlantedBugTest {
 
     private static final long SEEDS = 2_000;

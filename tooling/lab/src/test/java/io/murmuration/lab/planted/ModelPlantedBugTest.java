@@ -19,7 +19,7 @@ class ModelPlantedBugTest {
     private final KnownSeeds known = KnownSeeds.of(sources);
 
     @TestFactory
-    @Tag("turn-4")
+    @Tag("turn-6")
     Stream<DynamicTest> theSimulatorFinds() {
         return ModelBugs.all().stream().map(bug -> DynamicTest.dynamicTest(bug.toString(), () -> isFound(bug)));
     }

@@ -23,7 +23,7 @@ class PlantedBugTest {
     private final KnownSeeds known = KnownSeeds.of(sources);
 
     @TestFactory
-    @Tag("turn-1")
+    @Tag("turn-6")
     Stream<DynamicTest> theSimulatorFinds() {
         return PlantedBugs.all().stream().map(this::isFound);
     }

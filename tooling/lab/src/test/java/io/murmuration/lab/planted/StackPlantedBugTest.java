@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted above the Raft core is found by the whole-stack simulator. */
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
-@Tag("turn-3")
+@Tag("turn-6")
 class StackPlantedBugTest {
 
     private static final long SEEDS = 2_000;

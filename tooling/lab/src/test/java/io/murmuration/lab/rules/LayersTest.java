@@ -118,7 +118,7 @@ class LayersTest {
                 "java.io.InputStream field;",
                 "java.net.InetAddress field;",
             })
-    @Tag("turn-3")
+    @Tag("turn-6")
     void pureCodeThatKnowsTheWorldIsFound(String member) {
         caught(LayerRules.pureCodeKnowsOnlyPureCode(), pure(member));
     }
@@ -142,7 +142,7 @@ class LayersTest {
                 "Object f(java.util.List<String> list) { return list.parallelStream(); }",
                 "Object f() { return java.util.stream.Stream.of(1).collect(java.util.stream.Collectors.toSet()); }",
             })
-    @Tag("turn-3")
+    @Tag("turn-6")
     void uncertainPureCodeIsFound(String member) {
         caught(LayerRules.pureCodeIsDeterministic(), pure(member));
     }
@@ -159,7 +159,7 @@ class LayersTest {
                 "void f(byte[] b) { System.arraycopy(b, 0, b, 1, 1); }",
                 "Object f() { return \"a\".getBytes(java.nio.charset.StandardCharsets.UTF_8); }",
             })
-    @Tag("turn-3")
+    @Tag("turn-6")
     void pureCodeMayDoThis(String member) {
         JavaClasses planted = Planted.compile(folder, pure(member));
 

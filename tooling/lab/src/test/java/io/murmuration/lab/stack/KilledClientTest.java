@@ -18,7 +18,7 @@ class KilledClientTest {
 
     private static final int STEPS = 120;
 
-    /** Five turns of continuous integration have all steps; otherwise some are tried. */
+    /** Five commits in a row have all steps; otherwise some are tried. */
     private static final int TURN = Integer.getInteger("murmuration.turn", -1);
 
     private static final int STRIDE = TURN >= 0 ? 5 : Integer.getInteger("murmuration.seeds", 0) >= 1_000 ? 1 : 19;

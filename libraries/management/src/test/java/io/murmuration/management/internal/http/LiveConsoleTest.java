@@ -23,7 +23,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 
 /** The web console follows nodes that join, fail and do not answer. */
-@Tag("slow")
+@Tag("turn-2")
 class LiveConsoleTest extends InBrowser {
 
     @Test
@@ -135,7 +135,6 @@ class LiveConsoleTest extends InBrowser {
     }
 
     @Test
-    @Tag("turn-2")
     void aNodeThatHangsIsShownAndFollowedAgainLater() throws IOException {
         StubNode node = new StubNode();
         node.view = StubNode.view(1, StubNode.member("alpha", MemberState.ALIVE));
