@@ -11,12 +11,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Deletes containers that have had no child for a second of log time. A container gets a key when
- * its last child goes, and keeps it until it is looked at, so a busy lock writes one in a second.
+ * Deletes containers that have had no child for half a second of log time, and soon after them the
+ * containers that this leaves empty. A container gets a key when its last child goes, and keeps it
+ * until it is looked at, so a busy lock writes two in a second.
  */
 final class EmptyContainers {
 
-    private static final long SECOND = 1_000_000_000;
+    /** Times are whole tenths of a second, so that one entry of the log serves many containers. */
+    private static final long TENTH_NANOS = 100_000_000;
+
+    private static final long WAITING_NANOS = 5 * TENTH_NANOS;
 
     /** Containers that one entry of the log looks at. */
     private static final int DUE_AT_ONCE = 2_000;
@@ -42,17 +46,20 @@ final class EmptyContainers {
 
     /** Notes the containers that a draft leaves empty. */
     void note(ZnodeDraft draft, long nowNanos) {
+        lookAfter(nowNanos + WAITING_NANOS, draft);
+    }
+
+    private void lookAfter(long nanos, ZnodeDraft draft) {
         draft.leftEmpty().forEach((path, container) -> {
             if (keys.get(ZnodeKeys.empty(path)) == null) {
-                note(path, container, nowNanos);
+                lookAfter(nanos, path, container);
             }
         });
     }
 
-    private void note(String path, Znode container, long nowNanos) {
-        // Tenths of a second, so that one entry of the log serves many containers.
+    private void lookAfter(long nanos, String path, Znode container) {
         Due next = new Due(
-                (nowNanos / (SECOND / 10) + 11) * (SECOND / 10),
+                (nanos / TENTH_NANOS + 1) * TENTH_NANOS,
                 path,
                 container.children().pzxid());
         due.add(next);
@@ -77,11 +84,11 @@ final class EmptyContainers {
         for (String path : looked) {
             Znode znode = draft.find(path);
             if (znode != null && znode.isLeftEmpty()) {
-                note(path, znode, nowNanos);
+                lookAfter(nowNanos + WAITING_NANOS, path, znode);
             } else {
                 keys.delete(ZnodeKeys.empty(path));
             }
         }
-        note(draft, nowNanos);
+        lookAfter(nowNanos, draft);
     }
 }

@@ -95,7 +95,7 @@ class ServerTest {
         ann.create("/unused", TestClient.CONTAINER);
         for (int i = 0; i < 5; i++) {
             ann.delete(ann.create("/locks/a/n", TestClient.EPHEMERAL));
-            cluster.time().advance(Duration.ofMillis(700));
+            cluster.time().advance(Duration.ofMillis(300));
         }
 
         cluster.time().advance(Duration.ofSeconds(4));
@@ -104,6 +104,21 @@ class ServerTest {
         assertThat(ann.stat("/unused")).isNotNull();
         assertThat(cluster.await(cluster.node(1).coordination().kv().get("/_zookeeper/empty/locks/a")))
                 .isEmpty();
+    }
+
+    /** Curator's tests of its locks wait so long for the containers to go. */
+    @Test
+    void theContainersOfALockThatWasBusyAreGoneWithinTwoSeconds() {
+        ann.create("/locks", TestClient.CONTAINER);
+        ann.create("/locks/a", TestClient.CONTAINER);
+        ann.create("/locks/a/leases", TestClient.CONTAINER);
+        for (int i = 0; i < 2; i++) {
+            ann.delete(ann.create("/locks/a/leases/n", TestClient.EPHEMERAL));
+        }
+
+        cluster.time().advance(Duration.ofMillis(1_800));
+
+        assertThat(ann.stat("/locks")).isNull();
     }
 
     @Test
