@@ -17,6 +17,7 @@ import picocli.CommandLine.Spec;
             RollingCommand.class,
             EtcdCommand.class,
             KubernetesCommand.class,
+            ZooKeeperCommand.class,
             LocksCommand.class,
             RecipeCommand.Queue.class,
             RecipeCommand.Counter.class,

@@ -74,6 +74,14 @@ class BenchmarksTest {
     }
 
     @Test
+    void settingsOfTheBenchmarkOfZooKeepersPortAreCheckedBeforeTheStart(@TempDir Path folder) {
+        assertThat(run("zookeeper", "--at", "observer")).isEqualTo(2);
+        assertThat(run("zookeeper", "--children", "10", "--watches", "11")).isEqualTo(2);
+        assertThat(run("zookeeper", "--program", folder.toString())).isEqualTo(2);
+        assertThat(err.toString()).contains("--at must", "--watches must", "--program must");
+    }
+
+    @Test
     void settingsOfTheMembershipBenchmarkAreCheckedBeforeTheStart() {
         assertThat(run("membership", "--rounds", "0")).isEqualTo(2);
         assertThat(run("membership", "--idle", "-1")).isEqualTo(2);

@@ -23,7 +23,8 @@ import java.util.concurrent.TimeoutException;
  * failover PID MILLIS             failover NANOS, or failover none
  * </pre>
  *
- * <p>What cannot be done is answered by {@code error} and the reason. One thread at a time.
+ * <p>Other commands go to {@link LoadTarget#answer}. What cannot be done is answered by {@code
+ * error} and the reason. One thread at a time.
  */
 public final class LoadClient {
 
@@ -76,7 +77,7 @@ public final class LoadClient {
             case "watch" -> watch(Integer.parseInt(words.get(1)));
             case "window" -> window(words.get(1).equals("write"), words.get(2), words.get(3));
             case "failover" -> failover(Long.parseLong(words.get(1)), Duration.ofMillis(Long.parseLong(words.get(2))));
-            default -> Answering.unknown(words);
+            default -> target.answer(words);
         });
     }
 

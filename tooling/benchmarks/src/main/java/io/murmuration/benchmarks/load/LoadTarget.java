@@ -1,6 +1,9 @@
 package io.murmuration.benchmarks.load;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A store of three servers, accessed through its own client. Thread-safe. Operations return at once
@@ -30,5 +33,10 @@ public interface LoadTarget extends Servers {
      */
     default CompletionStage<?> watch(int watchers) {
         throw new IllegalStateException("this store is not measured with watchers");
+    }
+
+    /** Executes a command that only this target knows, and returns the line that answers it. */
+    default String answer(List<String> words) throws InterruptedException, ExecutionException, TimeoutException {
+        return Answering.unknown(words);
     }
 }

@@ -4,6 +4,7 @@ import io.murmuration.benchmarks.load.Servers.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -20,6 +21,7 @@ final class Cluster implements AutoCloseable {
 
     private static final Duration START = Duration.ofSeconds(60);
     private static final Duration FAILOVER = Duration.ofSeconds(30);
+    private static final Duration STOP = Duration.ofSeconds(10);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Contender contender;
@@ -157,6 +159,23 @@ final class Cluster implements AutoCloseable {
         return servers.stream()
                 .map(server -> server.info().totalCpuDuration().orElse(Duration.ZERO))
                 .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** The process ids of the servers, in their order. */
+    List<Long> pids() {
+        return servers.stream().map(Process::pid).toList();
+    }
+
+    /** Gives all servers a moment to end by themselves, in which a profiler can write its file. */
+    static void stop(Collection<Cluster> clusters) throws InterruptedException {
+        List<Process> all =
+                clusters.stream().flatMap(one -> one.servers.stream()).toList();
+        all.forEach(Process::destroy);
+        long end = System.nanoTime() + STOP.toNanos();
+        for (Process server : all) {
+            server.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+        clusters.forEach(Cluster::close);
     }
 
     @Override

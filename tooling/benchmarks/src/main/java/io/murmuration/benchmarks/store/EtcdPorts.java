@@ -43,9 +43,14 @@ record EtcdPorts(Home home) implements Contender {
 
     @Override
     public List<String> server(Site site, int server) throws IOException {
+        return server(site, server, "--etcd");
+    }
+
+    /** The command line of a node whose port for clients is opened by this option. */
+    List<String> server(Site site, int server, String option) throws IOException {
         List<String> command = new ArrayList<>(new Murmuration(home).server(site, server));
         command.set(command.indexOf("--raft") + 1, Site.HOST + ":" + site.port(server, RAFT));
-        command.addAll(List.of("--etcd", site.address(server)));
+        command.addAll(List.of(option, site.address(server)));
         return command;
     }
 

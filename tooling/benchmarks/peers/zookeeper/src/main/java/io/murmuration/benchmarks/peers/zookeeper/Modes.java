@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** What the servers are, asked by the word {@code srvr}. Safe to use from many threads. */
+/** The roles of the servers, as they answer the word {@code srvr}. Thread-safe. */
 final class Modes {
 
     private static final int ASK_MILLIS = 1_000;

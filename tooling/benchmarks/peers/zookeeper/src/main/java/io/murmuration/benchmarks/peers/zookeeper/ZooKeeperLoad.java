@@ -4,6 +4,7 @@ import io.murmuration.benchmarks.load.LoadClient;
 import io.murmuration.benchmarks.load.LoadTarget;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,8 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One session with each server, used in turn. A read is {@code sync} and {@code getData} sent one
@@ -44,48 +47,61 @@ final class ZooKeeperLoad implements LoadTarget {
         return sessions.get(Math.floorMod(turn.getAndIncrement(), sessions.size()));
     }
 
-    private static String path(int key) {
+    static String path(int key) {
         return TOP + key;
     }
 
     @Override
     public CompletionStage<?> create(int key, byte[] value) {
+        return create(session(), path(key), value);
+    }
+
+    static CompletionStage<?> create(ZooKeeper session, String znode, byte[] value) {
         CompletableFuture<Integer> done = new CompletableFuture<>();
-        session()
-                .create(
-                        path(key),
-                        value,
-                        ZooDefs.Ids.OPEN_ACL_UNSAFE,
-                        CreateMode.PERSISTENT,
-                        (code, path, context, name) -> end(done, code, path, value.length),
-                        null);
+        session.create(
+                znode,
+                value,
+                ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT,
+                (code, path, context, name) -> end(done, code, path, value.length),
+                null);
         return done;
     }
 
     @Override
     public CompletionStage<?> write(int key, byte[] value) {
+        return write(session(), path(key), value);
+    }
+
+    static CompletionStage<?> write(ZooKeeper session, String znode, byte[] value) {
         CompletableFuture<Integer> done = new CompletableFuture<>();
-        session()
-                .setData(
-                        path(key), value, -1, (code, path, context, stat) -> end(done, code, path, value.length), null);
+        session.setData(znode, value, -1, (code, path, context, stat) -> end(done, code, path, value.length), null);
         return done;
     }
 
     @Override
     public CompletionStage<Integer> read(int key) {
-        CompletableFuture<Integer> synced = new CompletableFuture<>();
-        CompletableFuture<Integer> done = new CompletableFuture<>();
         ZooKeeper session = session();
-        session.sync(path(key), (code, path, context) -> end(synced, code, path, 0), null);
-        session.getData(
-                path(key),
-                false,
-                (code, path, context, value, stat) -> end(done, code, path, value == null ? 0 : value.length),
-                null);
-        return synced.thenCombine(done, (nothing, size) -> size);
+        return sync(session, path(key)).thenCombine(read(session, path(key), null), (nothing, size) -> size);
     }
 
-    private static void end(CompletableFuture<Integer> operation, int code, String path, int size) {
+    static CompletionStage<Integer> read(ZooKeeper session, String znode, @Nullable Watcher watcher) {
+        CompletableFuture<Integer> done = new CompletableFuture<>();
+        session.getData(
+                znode,
+                watcher,
+                (code, path, context, value, stat) -> end(done, code, path, value == null ? 0 : value.length),
+                null);
+        return done;
+    }
+
+    static CompletableFuture<Integer> sync(ZooKeeper session, String znode) {
+        CompletableFuture<Integer> done = new CompletableFuture<>();
+        session.sync(znode, (code, path, context) -> end(done, code, path, 0), null);
+        return done;
+    }
+
+    static void end(CompletableFuture<Integer> operation, int code, String path, int size) {
         if (code == Code.OK.intValue()) {
             operation.complete(size);
         } else {
@@ -100,6 +116,10 @@ final class ZooKeeperLoad implements LoadTarget {
 
     @Override
     public void close() {
+        close(sessions);
+    }
+
+    static void close(Collection<ZooKeeper> sessions) {
         for (ZooKeeper session : sessions) {
             try {
                 session.close();
