@@ -41,6 +41,7 @@ import io.murmuration.consensus.internal.node.CoordinationActor;
 import io.murmuration.consensus.internal.node.Decommission;
 import io.murmuration.consensus.internal.node.ListenerQueue;
 import io.murmuration.consensus.internal.node.LocalEnvironment;
+import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.internal.topic.NodeTopics;
@@ -267,7 +268,7 @@ public final class Coordination implements Extension {
         Duration undisturbed = all.multipliedBy(3).dividedBy(4);
         // The rest is for workers that stop, and for the next leaders.
         Workers.Limits limits = new Workers.Limits(undisturbed, undisturbed.plus(all.dividedBy(10)));
-        beginToLeave();
+        leave();
         return workers.stop(limits, LEAVING.plus(workers.entityStopDeadline()))
                 .thenCompose(done -> workers.close(limits))
                 .thenCompose(done -> {
@@ -281,10 +282,17 @@ public final class Coordination implements Extension {
 
     /**
      * Tells the leader that this node stops, so that another one takes its place as a voter while
-     * its workers end. The shutdown does the same.
+     * its workers end. The shutdown does the same. A transient node with a port for clients of
+     * ZooKeeper leaves it to the shutdown, as it would lose the replica that the port needs.
      */
     @InternalApi
     public void beginToLeave() {
+        if (!settings.isTransient() || !LocalTree.get(system).isWanted()) {
+            leave();
+        }
+    }
+
+    private void leave() {
         // The rest is for the removal of the replica, or for a final backup.
         node.tell(new CoordinationActor.Leave(timeToStop().multipliedBy(4).dividedBy(5)));
     }

@@ -6,6 +6,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.CoordinationSettings;
+import io.murmuration.consensus.internal.node.LocalTree;
+import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.zookeeper.internal.port.Sockets;
 import java.io.IOException;
@@ -25,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * {@link #start} opens it. It may open before the node belongs to a cluster: it then closes the
  * connections of clients, which try again or use other nodes. It closes with the actor system, and
  * the sessions of its clients go on at other nodes.
+ *
+ * <p>The port needs a replica of the store, so a transient node keeps one while it is open. It
+ * starts a node that nothing else has started: at the first connection, or after five seconds.
  */
 public final class ZooKeeperPort implements Extension {
 
@@ -55,7 +61,8 @@ public final class ZooKeeperPort implements Extension {
      * Opens the port. Further calls return the outcome of the first.
      *
      * @return the address at which it listens; fails with {@link IOException} if that cannot be
-     *     bound. A failure is also logged
+     *     bound, and with {@link IllegalArgumentException} if the node can have no replica. A
+     *     failure is also logged
      */
     public CompletionStage<InetSocketAddress> start() {
         if (started.compareAndSet(false, true)) {
@@ -66,13 +73,16 @@ public final class ZooKeeperPort implements Extension {
 
     private void open() {
         try {
+            Coordination coordination = Coordination.get(system);
+            if (coordination.settings().role() == CoordinationSettings.Role.CLIENT) {
+                throw new IllegalArgumentException(ZooKeeperSettings.NEEDS_REPLICA);
+            }
             InetSocketAddress bind = new InetSocketAddress(settings.bindHost(), settings.bindPort());
             if (bind.isUnresolved()) {
                 throw new UnknownHostException(ZooKeeperSettings.ROOT + ".bind.host: no address is known for the name '"
                         + settings.bindHost() + "'");
             }
-            Sockets sockets =
-                    Sockets.open(system, Coordination.get(system), bind, settings.insecure(), settings.server());
+            Sockets sockets = Sockets.open(system, coordination, bind, settings.insecure(), settings.server());
             // Clients move to other nodes while this one can still renew their sessions.
             CoordinatedShutdown.get(system)
                     .addTask(
@@ -83,6 +93,7 @@ public final class ZooKeeperPort implements Extension {
             address.complete(sockets.address());
         } catch (IOException | RuntimeException e) {
             LOG.error("ZooKeeper port not opened: {}", e.getMessage());
+            LocalTree.get(system).report(PortFigures.notOpen(String.valueOf(e.getMessage())));
             address.completeExceptionally(e);
         }
     }

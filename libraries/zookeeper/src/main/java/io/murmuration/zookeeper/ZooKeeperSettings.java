@@ -1,6 +1,7 @@
 package io.murmuration.zookeeper;
 
 import com.typesafe.config.Config;
+import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.znode.Identity;
 import io.murmuration.membership.SecuritySettings;
@@ -15,6 +16,11 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
 
     static final String ROOT = "murmuration.zookeeper";
 
+    private static final String ROLE = CoordinationSettings.ROOT + ".role";
+
+    static final String NEEDS_REPLICA =
+            "the port needs a replica of the store, and a node with " + ROLE + " = client has none";
+
     private static final SortedSet<String> KEYS = SettingsReader.keys(
             "enabled",
             "bind.host",
@@ -28,11 +34,16 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
     static ZooKeeperSettings from(Config application) {
         SettingsReader read = new SettingsReader(ROOT, SettingsReader.block(application, ROOT));
         read.refuseUnknown(KEYS);
-        String host = read.parsed(
-                "bind.host", "must be a name or an IP address without a port", text -> new Address(text, 1).host());
+        if (read.onOff("enabled")
+                && application.hasPath(ROLE)
+                && application.getString(ROLE).equals("client")) {
+            throw read.bad("enabled", "off: " + NEEDS_REPLICA);
+        }
+        String host =
+                read.parsed("bind.host", "a name or an IP address without a port", text -> new Address(text, 1).host());
         int port = read.wholeNumber("bind.port");
         if (port < 0 || port > 65_535) {
-            throw read.bad("bind.port", "must be from 0 to 65535");
+            throw read.bad("bind.port", "from 0 to 65535");
         }
         boolean insecure = read.onOff("insecure");
         if (!insecure
@@ -40,7 +51,7 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
                 && SecuritySettings.from(application).keys() == null) {
             throw read.bad(
                     "bind.host",
-                    "is reachable from other machines, and any of them could change the tree: give the cluster keys, "
+                    "loopback, or other machines could change the tree: give the cluster keys, "
                             + "or set insecure = on if the network is trusted");
         }
         return new ZooKeeperSettings(
@@ -51,14 +62,14 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
         Duration least = read.duration("min-session-timeout");
         Duration most = read.duration("max-session-timeout");
         if (least.compareTo(Duration.ofSeconds(1)) < 0 || least.compareTo(Duration.ofHours(1)) > 0) {
-            throw read.bad("min-session-timeout", "must be from 1 s to 1 h");
+            throw read.bad("min-session-timeout", "from 1 s to 1 h");
         }
         if (most.compareTo(least) < 0 || most.compareTo(Duration.ofHours(1)) > 0) {
-            throw read.bad("max-session-timeout", "must be from min-session-timeout to 1 h");
+            throw read.bad("max-session-timeout", "from min-session-timeout to 1 h");
         }
         int connections = read.wholeNumber("max-connections");
         if (connections < 1) {
-            throw read.bad("max-connections", "must be at least 1");
+            throw read.bad("max-connections", "at least 1");
         }
         String superDigest = read.text("super-digest");
         if (!superDigest.isEmpty() && !new Identity(Identity.DIGEST, superDigest).isValid()) {

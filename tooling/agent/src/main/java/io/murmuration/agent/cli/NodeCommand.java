@@ -57,7 +57,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--host",
             paramLabel = "HOST",
             description = "Address of this machine for gossip, consensus and Akka's remoting, without a port (default: "
-                    + "127.0.0.1). --bind and --raft override it; --http and --etcd do not follow it.")
+                    + "127.0.0.1). --bind and --raft override it; --http, --etcd and --zookeeper do not follow "
+                    + "it.")
     private @Nullable String host;
 
     @Option(
@@ -111,7 +112,8 @@ final class NodeCommand implements Callable<Integer> {
             converter = ListenConverter.class,
             paramLabel = "HOST:PORT",
             description =
-                    "Answer ZooKeeper's protocol at this address, such as 127.0.0.1:2181. Needs --data or --memory.")
+                    "Answer ZooKeeper's protocol at this address, such as 127.0.0.1:2181. Needs --data, --memory or "
+                            + "--transient.")
     private @Nullable HostPort zookeeper;
 
     @Option(
@@ -333,6 +335,10 @@ final class NodeCommand implements Callable<Integer> {
             return " (here: --http HOST:PORT)";
         } else if (message.contains("murmuration.etcd.bind.") && message.contains("insecure")) {
             return " (here: --keys FILE or --insecure)";
+        } else if (message.contains("murmuration.zookeeper.bind.")) {
+            return message.contains("insecure")
+                    ? " (here: --keys FILE or --insecure)"
+                    : " (here: --zookeeper HOST:PORT)";
         }
         boolean ofEtcd = message.contains("murmuration.etcd.bind.") || message.contains("clients of etcd");
         return ofEtcd ? " (here: --etcd HOST:PORT)" : "";

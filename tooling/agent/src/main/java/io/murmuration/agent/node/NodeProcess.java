@@ -119,6 +119,7 @@ public final class NodeProcess {
                 ? options.config(ports, ConfigFactory.empty())
                 : options.config(etcd.settings().withFallback(ports), etcd.defaults());
         refuseEtcdSettings(config, etcd != null);
+        ZooKeeperEndpoint.check(config, zookeeperAt != null);
         Http http = given == null ? Http.of(config) : given;
 
         NodeProcess process = new NodeProcess(config);

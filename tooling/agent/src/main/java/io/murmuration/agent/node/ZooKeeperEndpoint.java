@@ -31,6 +31,24 @@ final class ZooKeeperEndpoint {
     }
 
     /**
+     * Refuses the port on a node that can have no replica.
+     *
+     * @param byOption whether the command line asks for it
+     */
+    static void check(Config config, boolean byOption) {
+        if (!config.getBoolean(ROOT + ".enabled")) {
+            return;
+        }
+        String needs = (byOption ? "--zookeeper" : ROOT + ".enabled = on") + " needs a replica of the store";
+        String options = "--data DIR, --memory or --transient";
+        if (config.getString("murmuration.consensus.role").equals("client")) {
+            throw new IllegalArgumentException(needs + ", and a client has none: replace --client with " + options);
+        } else if (!ConsensusOptions.isEnabled(config)) {
+            throw new IllegalArgumentException(needs + ": add " + options);
+        }
+    }
+
+    /**
      * Waits until the port is open, and returns its address; null if the node has none.
      *
      * @throws IOException if it cannot be bound

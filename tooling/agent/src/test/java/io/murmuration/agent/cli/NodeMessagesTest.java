@@ -2,11 +2,13 @@ package io.murmuration.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +45,9 @@ class NodeMessagesTest {
                 "--bind ::1:7100 | --bind | an IPv6 address needs brackets",
                 "--etcd http://127.0.0.1:2379 | --etcd | it is a URL: leave out http://",
                 "--etcd 2379 | --etcd | the host is missing, as in 127.0.0.1:2379",
+                "--zookeeper 127.0.0.1:0 | --zookeeper needs a replica | add --data DIR, --memory or --transient",
+                "--zookeeper 127.0.0.1:0 --client | --zookeeper needs a replica | replace --client",
+                "--zookeeper 0.0.0.0:0 --memory | murmuration.zookeeper.bind.host | --keys FILE or --insecure",
                 "--bind [::1] | --bind | the port is missing",
                 "--bind 127.0.0.1:99999 | --bind | port must be from 1 to 65535",
                 "--seed 127.0.0.1 | --seed | the port is missing",
@@ -88,6 +93,15 @@ class NodeMessagesTest {
         try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             assertThat(start("--bind", "127.0.0.1:" + taken.getLocalPort(), "--http", "127.0.0.1:0"))
                     .contains("murmuration.membership.bind.port", ":" + taken.getLocalPort());
+        }
+    }
+
+    @Test
+    void aPortForZooKeeperThatIsTakenIsNamedWithItsOption() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String at = "127.0.0.1:" + taken.getLocalPort();
+            assertThat(start("--memory", "--bind", "127.0.0.1:0", "--http", "127.0.0.1:0", "--zookeeper", at))
+                    .contains("cannot listen for ZooKeeper's clients at " + at, "--zookeeper HOST:PORT");
         }
     }
 }

@@ -29,6 +29,7 @@ class PublicApiTest {
             "io.murmuration.micrometer",
             "io.murmuration.bucket4j",
             "io.murmuration.etcd",
+            "io.murmuration.zookeeper",
             "io.murmuration.spring",
             "io.murmuration.spring.cloud",
             "io.murmuration.testkit.cluster",

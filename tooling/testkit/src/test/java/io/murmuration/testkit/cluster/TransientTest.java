@@ -9,6 +9,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.membership.member.Address;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -94,6 +95,56 @@ class TransientTest {
 
             assertThat(read(platform)).isEqualTo("kept");
             assertThat(platform.voters()).hasSize(3).allMatch(name -> platform.running.contains(platform.named(name)));
+        }
+    }
+
+    @Test
+    void instancesWithAPortForZooKeeperTakeAndKeepAReplica() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> all = platform.start(8);
+            platform.pass(A_WHILE);
+            List<Instance> holders = platform.holders();
+            assertThat(holders).hasSize(5);
+
+            all.forEach(each -> LocalTree.get(each.process.system()).want());
+            platform.await("all have one", () -> platform.holders().size() == 8);
+            platform.pass(A_WHILE.multipliedBy(2));
+            assertThat(platform.holders()).hasSize(8);
+            assertThat(platform.voters()).hasSize(3);
+
+            // Spring says so long before it closes the port.
+            all.get(0).coordination.beginToLeave();
+            platform.pass(A_WHILE);
+            assertThat(all)
+                    .allMatch(each ->
+                            LocalTree.get(each.process.system()).whyNotServing().isEmpty());
+
+            platform.stop(all.subList(0, 1));
+            assertThat(platform.status().replicas()).hasSize(7);
+        }
+    }
+
+    @Test
+    void aHeapThatDoesNotHoldTheStoreIsTheReasonOfThePort() {
+        outgrow("transient = on");
+        outgrow("transient = off");
+    }
+
+    private static void outgrow(String kind) {
+        try (Platform platform = new Platform(kind + "\nexpect = 1\nautopilot.voters = 1")) {
+            Instance voter = platform.start(1).get(0);
+            Instance small =
+                    platform.launch(1, "murmuration.consensus.heap = 32 MiB").get(0);
+            LocalTree tree = LocalTree.get(small.process.system());
+            tree.want();
+            platform.await("it serves", () -> tree.whyNotServing().isEmpty());
+
+            for (int key = 0; key < 40; key++) {
+                platform.await(voter.coordination.kv().put("key" + key, "x".repeat(400_000)));
+            }
+            platform.pass(A_WHILE);
+
+            assertThat(tree.whyNotServing()).contains("the heap of this node holds", "murmuration.consensus.heap");
         }
     }
 

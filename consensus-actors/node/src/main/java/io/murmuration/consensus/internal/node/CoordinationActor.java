@@ -882,6 +882,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private void publish(CoordinationEvent event) {
         eventLog.add(event);
         recovery.published(event);
+        LocalTree.get(getContext().getSystem()).told(event);
         listeners.tell(event);
     }
 

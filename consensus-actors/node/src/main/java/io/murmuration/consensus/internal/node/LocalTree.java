@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.machine.FeatureLevel;
@@ -13,13 +14,15 @@ import io.murmuration.consensus.znode.ZnodeListener;
 import io.murmuration.consensus.znode.ZnodeRequest;
 import io.murmuration.consensus.znode.ZnodeTable;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * ZooKeeper's tree in this node's replica of the store, for the port that serves it. Either may
- * start first, and the replica may be replaced. All methods are for {@link #thread}.
+ * start first, and the replica may be replaced. Methods are for {@link #thread}, unless they
+ * say otherwise.
  */
 public final class LocalTree implements Extension {
 
@@ -29,6 +32,14 @@ public final class LocalTree implements Extension {
     private ZnodeListener listener = ZnodeListener.NONE;
     private @Nullable Store store;
     private @Nullable GroupReplica replica;
+
+    /** What the node has last said about its lack of a replica; empty if nothing. */
+    private volatile String whyNone = "";
+
+    private volatile String whyNotStarted = "";
+    private volatile boolean isWanted;
+    private volatile Runnable whenWanted = () -> {};
+    private volatile @Nullable PortFigures figures;
 
     private LocalTree(ActorSystem<?> system) {
         thread = system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.consensus.replica-dispatcher"));
@@ -52,6 +63,55 @@ public final class LocalTree implements Extension {
         newStore.listen(listener);
     }
 
+    /** The replica has ended. Its state is freed, as the node may go on without one. */
+    void gone() {
+        store = null;
+        replica = null;
+    }
+
+    /** Notes what the node tells its listeners. */
+    void told(CoordinationEvent event) {
+        if (event instanceof CoordinationEvent.Waiting waiting) {
+            whyNone = waiting.why();
+        } else if (event instanceof CoordinationEvent.Stopped stopped) {
+            whyNone = stopped.why();
+        } else if (event instanceof CoordinationEvent.Joined) {
+            whyNone = "";
+            whyNotStarted = "";
+        }
+    }
+
+    /** Notes why the node has not started, on any thread. */
+    public void notStarted(String why) {
+        whyNotStarted = why;
+    }
+
+    /** Makes the node keep a replica from now on, also a transient one. On any thread. */
+    public void want() {
+        isWanted = true;
+        whenWanted.run();
+    }
+
+    /** Returns whether a port needs the replica, on any thread. */
+    public boolean isWanted() {
+        return isWanted;
+    }
+
+    /** Sets what {@link #want} calls. */
+    void whenWanted(Runnable wake) {
+        whenWanted = wake;
+    }
+
+    /** Sets what {@link #figures} returns, on any thread. */
+    public void report(PortFigures newest) {
+        figures = newest;
+    }
+
+    /** Returns what the port has last reported, on any thread; empty if the node has no port. */
+    public Optional<PortFigures> figures() {
+        return Optional.ofNullable(figures);
+    }
+
     /**
      * Tells {@code port} what happens in the tree.
      *
@@ -66,7 +126,11 @@ public final class LocalTree implements Extension {
 
     /** Returns why the replica may miss changes; empty if it follows the log. */
     public String whyStopped() {
-        return replica == null ? "it has no replica of the store yet" : replica.whyBehind();
+        if (replica != null) {
+            return replica.whyBehind();
+        }
+        String why = whyNone.isEmpty() ? whyNotStarted : whyNone;
+        return why.isEmpty() ? "it has no replica of the store yet" : why;
     }
 
     /** Returns why the node can take no new client; empty if it can. */

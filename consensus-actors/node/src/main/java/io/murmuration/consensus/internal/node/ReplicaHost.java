@@ -192,7 +192,7 @@ final class ReplicaHost {
         clusterId = cluster;
         replicaId = replica;
         SegmentedLog log = logs.open(Coordination.STORE, new ReplicaIdentity(cluster, replica));
-        LocalTree tree = LocalTree.get(context.getSystem());
+        LocalTree tree = tree();
         launch(new Opened(Coordination.STORE, null, log, made), (wal, effects) -> {
             SessionTable sessions = new SessionTable();
             Store store = new Store(sessions, Bounds.INITIAL, settings.store().configured());
@@ -203,6 +203,10 @@ final class ReplicaHost {
             return group;
         });
         startBackups(Objects.requireNonNull(hosted(Coordination.STORE)).actor);
+    }
+
+    LocalTree tree() {
+        return LocalTree.get(context.getSystem());
     }
 
     private ActorRef<AutopilotActor.Command> startAutopilot(HostedReplica each) {
@@ -594,6 +598,9 @@ final class ReplicaHost {
 
     /** Replaces a replica whose log is outdated by a new one with an id of its own. */
     private void onActorStopped(@Nullable HostedReplica gone) {
+        if (gone != null && gone.replicated == null) {
+            tree().gone();
+        }
         if (gone != null && gone.autopilot != null) {
             context.stop(gone.autopilot);
         }

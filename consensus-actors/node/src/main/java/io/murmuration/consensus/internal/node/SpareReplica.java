@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Has a transient node take a replica and give it up, as {@link Spares} says, provided that its
- * heap holds the store. There is one for each time that the node enters a cluster. Only the node's
- * actor uses it.
+ * heap holds the store. A node with a port for clients of ZooKeeper always has one. There is one
+ * for each time that the node enters a cluster. Only the node's actor uses it.
  */
 final class SpareReplica {
 
@@ -46,6 +46,7 @@ final class SpareReplica {
     private final ReplicaHost hosts;
     private final long cluster;
     private final Spares spares;
+    private final LocalTree tree;
     private boolean ready;
     private boolean asking;
     private boolean known;
@@ -57,6 +58,8 @@ final class SpareReplica {
         this.hosts = hosts;
         this.cluster = cluster;
         spares = new Spares(cluster, voters);
+        tree = hosts.tree();
+        tree.whenWanted(() -> node.execute(node::changed));
         // A founder may have restored more than its heap holds, so it asks, too.
         if (hosts.replicaId() == 0) {
             node.waiting(ASKING);
@@ -73,7 +76,7 @@ final class SpareReplica {
         if (hosts.replicaId() != 0) {
             return withReplica(fleet, nowNanos);
         }
-        Advice advice = spares.withoutReplica(fleet, nowNanos);
+        Advice advice = tree.isWanted() ? Advice.TAKE : spares.withoutReplica(fleet, nowNanos);
         boolean needed = !ready || isUnfit() || advice == Advice.TAKE;
         if (needed && (!known || nowNanos - knownUntilNanos >= 0)) {
             ask();
@@ -96,7 +99,8 @@ final class SpareReplica {
             becomeReady();
         }
         HostedReplica store = hosts.hosted(Coordination.STORE);
-        Advice advice = store == null ? Advice.STAY : spares.withReplica(fleet, store.learners(), nowNanos);
+        Advice advice =
+                store == null || tree.isWanted() ? Advice.STAY : spares.withReplica(fleet, store.learners(), nowNanos);
         if (advice == Advice.GIVE_UP) {
             LOG.info("this node gives its replica up: enough other instances have one");
             node.giveUpReplica(Duration.ofSeconds(30));

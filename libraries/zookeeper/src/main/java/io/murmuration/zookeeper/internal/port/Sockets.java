@@ -3,6 +3,7 @@ package io.murmuration.zookeeper.internal.port;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.LocalTree;
+import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.transport.ByteStream;
 import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.consensus.transport.Listener;
@@ -45,15 +46,14 @@ public final class Sockets {
     /** What a socket is read into and written from. It is empty between two calls. */
     final ByteBuffer scratch = ByteBuffer.allocateDirect(64 << 10);
 
-    private final Coordination coordination;
     private final LocalTree replica;
+    private final NodeStart node;
     private final ServerSocketChannel channel;
     private final InetSocketAddress address;
     private final @Nullable LiveKeys keys;
     private final Runnable work = this::work;
     private @Nullable TlsBuffers tls;
     private boolean isWorkComing;
-    private boolean hasStartedNode;
 
     private Sockets(
             ActorSystem<?> system,
@@ -62,12 +62,12 @@ public final class Sockets {
             boolean insecure,
             ServerSettings settings)
             throws IOException {
-        this.coordination = coordination;
         this.channel = channel;
         address = (InetSocketAddress) channel.getLocalAddress();
         keys = SecuritySettings.from(system.settings().config()).keys();
         admitsPlain = keys == null || insecure;
         replica = LocalTree.get(system);
+        node = new NodeStart(coordination.kv(), replica);
         StoreCalls effects = new StoreCalls(coordination.kv().client(), replica.thread(), this::wake);
         server = new Server(effects, replica, settings, address.getPort(), new SecureRandom());
     }
@@ -88,13 +88,15 @@ public final class Sockets {
         try {
             channel.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(at, BACKLOG);
             Sockets sockets = new Sockets(system, coordination, channel, insecure, settings);
+            sockets.replica.want();
+            sockets.replica.report(PortFigures.notOpen("the port is opening"));
             sockets.replica.thread().execute(sockets::begin);
             return sockets;
         } catch (BindException e) {
             channel.close();
             throw new IOException(
                     "cannot listen for ZooKeeper's clients at " + at.getHostString() + ":" + at.getPort() + ": "
-                            + e.getMessage(),
+                            + e.getMessage() + "; choose another murmuration.zookeeper.bind.host or port",
                     e);
         } catch (IOException | RuntimeException e) {
             channel.close();
@@ -112,6 +114,7 @@ public final class Sockets {
             loop.register(channel, SelectionKey.OP_ACCEPT, new Listener(loop, channel::accept, this::accepted));
         } catch (IOException e) {
             LOG.error("ZooKeeper port takes no connections: address={}", address, e);
+            replica.report(PortFigures.notOpen("the port takes no connections: " + e.getMessage()));
             return;
         }
         replica.listen(server, this::failed);
@@ -119,11 +122,7 @@ public final class Sockets {
     }
 
     private void accepted(SocketChannel client) {
-        if (!hasStartedNode) {
-            // The first request to the store starts a node that nothing else has started.
-            hasStartedNode = true;
-            coordination.kv().status();
-        }
+        node.needed();
         try {
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             new SocketLink(this, client, streamOf(client)).start();
@@ -145,6 +144,8 @@ public final class Sockets {
         if (channel.isOpen()) {
             EventLoop.current().schedule(Server.TICK.toNanos(), this::tick);
             server.tick();
+            node.tick();
+            replica.report(server.figures().forNode());
         }
     }
 
@@ -180,6 +181,7 @@ public final class Sockets {
                 () -> {
                     closeQuietly(channel);
                     server.closeAll(Closing.STOPPING, "");
+                    replica.report(PortFigures.notOpen("the node stops"));
                 },
                 replica.thread());
     }

@@ -98,4 +98,15 @@ class ThreeServersTest {
         assertThat(ahead.password).as("an answer").isNull();
         ann.sync();
     }
+
+    @Test
+    void aSessionIsALeaseThatOutlivesTheOrderlyStopOfItsNode() {
+        ann.create("/ann", TestClient.EPHEMERAL);
+        assertThat(cluster.await(leader.coordination().leases().list()))
+                .anyMatch(each -> each.session() == ann.session && each.ttlMillis() == 10_000);
+
+        cluster.faults().leave(followers.get(0).node);
+
+        assertThat(ann.moveTo(followers.get(1)).stat("/ann").owner()).isEqualTo(ann.session);
+    }
 }
