@@ -372,3 +372,16 @@ tests:
             exp_annotations:
               summary: Messages to the entities cart of bad were dropped
               description: The log of the node that dropped them says why.
+
+  - interval: 1m
+    input_series:
+      - {series: 'murmuration_zookeeper_serving{job="bad",instance="a"}', values: '1x2 0x18'}
+      - {series: 'murmuration_zookeeper_serving{job="restarting",instance="a"}', values: '1x8 0x2 1x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationZooKeeperNotServing
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a takes no clients of ZooKeeper
+              description: "`murmuration raft status` at this node says why."

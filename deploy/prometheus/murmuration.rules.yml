@@ -42,6 +42,14 @@ groups:
           summary: "{{ $value }} slots of the entities {{ $labels.type }} of {{ $labels.job }} run nowhere"
           description: "Their messages wait, and are then dropped. `murmuration entities` shows the nodes."
 
+      - alert: MurmurationZooKeeperNotServing
+        expr: murmuration_zookeeper_serving == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes no clients of ZooKeeper"
+          description: "`murmuration raft status` at this node says why."
+
       - alert: MurmurationEntityTypeRefused
         expr: murmuration_entity_type_refused > 0
         for: 5m

@@ -110,13 +110,19 @@ export class Replicas {
     this.word = element('p');
     this.table = new Table('', 'Node', 'Role', 'State', '#Term', '#Entries behind', 'Address', '');
     this.size = element('p');
+    this.port = element('p');
     this.element = element('div', {},
-        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size);
+        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size, this.port);
   }
 
   async refresh({writes}) {
     const [group, {figures}] = await Promise.all([get('/raft'), get('/stats')]);
     this.size.replaceChildren(fullness(figures.murmuration_store_used_bytes, figures.murmuration_store_limit_bytes));
+    const port = group.zookeeper;
+    this.port.textContent = !port ? '' : `ZooKeeper's port of this node ` + (port.serving
+        ? `serves: connections ${port.connections}, watches ${port.watches}, `
+            + `outstanding writes ${port.outstanding_writes}.`
+        : `does not serve: ${port.reason}.`);
     this.word.textContent = group.autopilot ? `${group.autopilot.word}. ${group.autopilot.last_step}` : '';
     this.table.show(group.leader ? `${group.leader} leads in term ${group.term}` : 'There is no leader',
         group.replicas.map((replica) => ({

@@ -18,6 +18,7 @@ final class RaftText {
             lines.add("no replica answers " + status.path("asked").asText()
                     + (waiting.isEmpty() ? "" : ", which is waiting: " + waiting));
             lines.addAll(lostMajority(status));
+            lines.addAll(zookeeper(status));
             return lines;
         }
         String leader = status.path("leader").asText();
@@ -42,7 +43,21 @@ final class RaftText {
         if (status.has("autopilot")) {
             lines.addAll(autopilot(status.path("autopilot")));
         }
+        lines.addAll(zookeeper(status));
         return lines;
+    }
+
+    private static List<String> zookeeper(JsonNode status) {
+        JsonNode port = status.path("zookeeper");
+        if (port.isMissingNode()) {
+            return List.of();
+        }
+        String what = port.path("serving").asBoolean()
+                ? " serves: connections " + port.path("connections").asText() + ", watches "
+                        + port.path("watches").asText() + ", outstanding writes "
+                        + port.path("outstanding_writes").asText()
+                : " does not serve: " + port.path("reason").asText();
+        return List.of("ZooKeeper's port of " + status.path("asked").asText() + what);
     }
 
     private static List<String> lostMajority(JsonNode status) {

@@ -96,6 +96,15 @@ class StoreTextTest {
     }
 
     @Test
+    void theStatusSaysWhetherThePortForZooKeeperServes() throws IOException {
+        assertThat(RaftText.status(read("{'asked':'a','zookeeper':{'serving':false,'reason':'it knows no leader'}}")))
+                .endsWith("ZooKeeper's port of a does not serve: it knows no leader");
+        assertThat(RaftText.status(read("{'asked':'a','cluster':'c1','zookeeper':{'serving':true,'connections':2,"
+                        + "'watches':7,'outstanding_writes':0}}")))
+                .endsWith("ZooKeeper's port of a serves: connections 2, watches 7, outstanding writes 0");
+    }
+
+    @Test
     void aWaitingNodeShowsItsReason() throws IOException {
         JsonNode status = read("{'asked':'a','waiting':'a sees 1 of 3 voters','replicas':[]}");
 

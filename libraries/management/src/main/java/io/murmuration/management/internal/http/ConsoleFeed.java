@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,7 +61,7 @@ final class ConsoleFeed {
             ClusterStore store = node.store().orElse(null);
             ObjectNode group = store == null ? null : raft.status(store);
             Headline cluster = Headline.of(node.view(), group);
-            known = (store == null || cluster.isBad() ? cluster : cluster.with(troubles.of(store))).toJson();
+            known = (store == null || cluster.isBad() ? cluster : cluster.with(troubles(store))).toJson();
             known.put("node", node.view().self()).put("writes", writes).put("events", history.count());
             ArrayNode views = known.putArray("views");
             if (group != null) {
@@ -73,6 +75,16 @@ final class ConsoleFeed {
             madeNanos = System.nanoTime();
         }
         return known;
+    }
+
+    private List<StuckWork.Trouble> troubles(ClusterStore store) throws InterruptedException {
+        List<StuckWork.Trouble> all = new ArrayList<>();
+        node.zookeeper()
+                .filter(port -> !port.serves())
+                .ifPresent(port -> all.add(new StuckWork.Trouble(
+                        "ZooKeeper's port of this node takes no clients.", "The reason: " + port.notServing())));
+        all.addAll(troubles.of(store));
+        return all;
     }
 
     /**

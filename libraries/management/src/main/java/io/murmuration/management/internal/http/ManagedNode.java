@@ -3,6 +3,7 @@ package io.murmuration.management.internal.http;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
@@ -67,6 +68,11 @@ public interface ManagedNode {
      */
     default CompletionStage<String> storeVersion() {
         return CompletableFuture.completedStage("");
+    }
+
+    /** Returns the figures of the port for clients of ZooKeeper; empty if the node has none. */
+    default Optional<PortFigures> zookeeper() {
+        return Optional.empty();
     }
 
     /** Returns why this node is not ready for requests; empty if it is. */

@@ -223,6 +223,13 @@ final class RaftRoutes {
     ObjectNode status(ClusterStore store) throws InterruptedException {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("asked", node.view().self()).put("waiting", store.waiting());
+        node.zookeeper()
+                .ifPresent(port -> json.putObject("zookeeper")
+                        .put("serving", port.serves())
+                        .put("reason", port.notServing())
+                        .put("connections", port.connections())
+                        .put("watches", port.watches())
+                        .put("outstanding_writes", port.outstanding()));
         Optional<Views> seen = views(store);
         boolean works = seen.filter(
                         views -> views.chief().quorum() && views.chief().leader() != 0)

@@ -3,6 +3,7 @@ package io.murmuration.management.internal.node;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.management.internal.http.ClusterStore;
 import io.murmuration.management.internal.http.ManagedNode;
 import io.murmuration.management.internal.http.Metric;
@@ -133,6 +134,11 @@ final class ClusterNode implements ManagedNode {
     @Override
     public CompletionStage<List<Metric>> metrics() {
         return metrics.read();
+    }
+
+    @Override
+    public Optional<PortFigures> zookeeper() {
+        return metrics.zookeeper();
     }
 
     @Override

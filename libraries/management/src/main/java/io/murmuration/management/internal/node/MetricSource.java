@@ -3,6 +3,8 @@ package io.murmuration.management.internal.node;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.internal.node.LocalTree;
+import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Recording;
@@ -41,6 +43,10 @@ public final class MetricSource {
         this.coordination = coordination;
         this.keys = keys;
         this.work = coordination.map(WorkMetrics::new);
+    }
+
+    Optional<PortFigures> zookeeper() {
+        return coordination.flatMap(known -> LocalTree.get(system).figures());
     }
 
     long heapBytes() {
@@ -87,6 +93,7 @@ public final class MetricSource {
                 metrics.addAll(NodeMetrics.ofRateLimits(known.rateLimitStats()));
                 metrics.addAll(EntityMetrics.of(known.entityStats()));
             });
+            zookeeper().ifPresent(port -> metrics.addAll(NodeMetrics.of(port)));
             keys.ifPresent(known -> metrics.addAll(NodeMetrics.of(known)));
             Services.started(system).ifPresent(services -> metrics.addAll(NodeMetrics.of(services.stats())));
             return metrics;

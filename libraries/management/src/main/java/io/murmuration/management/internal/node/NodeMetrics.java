@@ -3,6 +3,7 @@ package io.murmuration.management.internal.node;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.LockStats;
 import io.murmuration.consensus.RateLimiter;
+import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.management.internal.http.Metric.Kind;
@@ -194,6 +195,33 @@ final class NodeMetrics {
                         "murmuration_keys_unusable_total",
                         "Times that changed keys could not be used, so that the former ones stayed in use",
                         keys.failures()));
+    }
+
+    /** Returns the metrics of the port for clients of ZooKeeper. */
+    static List<Metric> of(PortFigures port) {
+        List<Sample> closed = new ArrayList<>();
+        port.closed().forEach((cause, count) -> closed.add(new Sample(Map.of("cause", cause), (double) count)));
+        return List.of(
+                Metric.gauge(
+                        "murmuration_zookeeper_serving",
+                        "1 while the port takes clients, else 0",
+                        port.serves() ? 1 : 0),
+                Metric.gauge("murmuration_zookeeper_connections", "Open connections", port.connections()),
+                Metric.gauge("murmuration_zookeeper_watches", "Watches of these connections", port.watches()),
+                Metric.gauge(
+                        "murmuration_zookeeper_outstanding_writes",
+                        "Writes that are not answered yet",
+                        port.outstanding()),
+                Metric.gauge(
+                        "murmuration_zookeeper_buffer_bytes",
+                        "Heap that requests and answers take",
+                        port.bufferBytes()),
+                Metric.counter("murmuration_zookeeper_requests_total", "Requests received", port.requests()),
+                new Metric(
+                        "murmuration_zookeeper_connections_closed_total",
+                        Kind.COUNTER,
+                        "Connections closed, by cause",
+                        closed));
     }
 
     /** Returns the metrics of the instances that this node has registered. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.management.Management;
 import io.murmuration.membership.Membership;
 import io.murmuration.services.Services;
@@ -59,6 +60,10 @@ final class MemoryNode implements BeforeAllCallback, AfterAllCallback {
     /** Returns the store with the rights of this access. */
     ClusterStore store(Coordination access) {
         return new ClusterStore(access, membership(), system, () -> "");
+    }
+
+    LocalTree tree() {
+        return LocalTree.get(system);
     }
 
     Membership membership() {
