@@ -44,6 +44,15 @@
     <dependency><groupId>org.springframework.integration</groupId><artifactId>spring-integration-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>7.10.0</version><optional>true</optional></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-micrometer</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><optional>true</optional></dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId><artifactId>curator-framework</artifactId><version>5.9.0</version><scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>com.google.errorprone</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion>
+        <exclusion><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId><scope>test</scope></dependency>

@@ -14,6 +14,8 @@ import io.murmuration.micrometer.MurmurationMetrics;
 import io.murmuration.services.Services;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -195,6 +197,21 @@ public class MurmurationAutoConfiguration {
         @ConditionalOnMissingBean(name = "murmurationHealthIndicator")
         NodeHealthOfBoot3 murmurationHealthIndicator(ObjectProvider<NodeStatus> status) {
             return new NodeHealthOfBoot3(status);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = ZooKeeperClients.PORT)
+    static class ZooKeeper {
+
+        @Bean
+        static BeanFactoryPostProcessor murmurationZooKeeperFinder() {
+            return ZooKeeperClients::find;
+        }
+
+        @Bean(name = ZooKeeperClients.BEAN)
+        ZooKeeperClients murmurationZooKeeper(NodeLifecycle lifecycle, ConfigurableListableBeanFactory beans) {
+            return new ZooKeeperClients(lifecycle.node().system(), beans);
         }
     }
 

@@ -38,6 +38,7 @@ class SettingsMetadataTest {
                 .isEqualTo("30s");
         assertThat(named("murmuration.management.enabled").getBoolean("defaultValue"))
                 .isFalse();
+        assertThat(named("murmuration.zookeeper.enabled").getString("type")).isEqualTo("java.lang.Boolean");
         assertThat(named("murmuration.membership.seeds").getString("type"))
                 .isEqualTo("java.util.List<java.lang.String>");
     }
