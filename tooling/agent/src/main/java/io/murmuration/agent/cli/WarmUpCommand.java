@@ -39,6 +39,7 @@ final class WarmUpCommand implements Callable<Integer> {
                     options,
                     new NodeProcess.Http(anywhere, true),
                     NodeProcess.hasEtcd() ? new NodeProcess.Etcd(anywhere, null) : null,
+                    null,
                     new RunDirectory(folder));
             run("--help");
             run("members", "--node", NAME, "--run-dir", folder.toString());
