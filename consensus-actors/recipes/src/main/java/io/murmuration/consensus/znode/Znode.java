@@ -84,7 +84,8 @@ public record Znode(
         return new Znode(czxid, ctime, data, children, aversion + 1, changed, owner, isContainer);
     }
 
-    Bytes encode() {
+    /** Returns the value of its key. */
+    public Bytes encode() {
         Output out = new Output(FIXED_BYTES + acl.sizeBytes());
         out.i8(czxid).i8(ctime);
         out.i8(data.mzxid).i8(data.mtime).i4(data.version).i4(data.length);
@@ -93,7 +94,8 @@ public record Znode(
         return out.flag(isContainer).toValue();
     }
 
-    static Znode of(KeyValue entry) {
+    /** Reads the entry that has such a value. */
+    public static Znode of(KeyValue entry) {
         Input in = new Input(ByteBuffer.wrap(entry.value().toArray()));
         return new Znode(
                 in.i8(),

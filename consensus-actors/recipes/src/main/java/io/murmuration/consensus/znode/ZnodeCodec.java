@@ -76,7 +76,8 @@ public final class ZnodeCodec {
         }
     }
 
-    static ZnodeRequest read(Input in) {
+    /** Reads a command behind its number. */
+    public static ZnodeRequest read(Input in) {
         long session = in.i8();
         long connection = in.i8();
         int kind = in.u1();

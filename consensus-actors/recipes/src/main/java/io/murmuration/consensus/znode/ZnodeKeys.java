@@ -85,7 +85,8 @@ public final class ZnodeKeys {
         return key.utf8().substring(EMPTY.length());
     }
 
-    static Bytes session(long session) {
+    /** Returns the key that a session of ZooKeeper has as long as it lives. */
+    public static Bytes session(long session) {
         return Bytes.of(SESSIONS + Long.toHexString(session));
     }
 }

@@ -14,6 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -234,8 +236,12 @@ public final class ZnodeTable {
 
     /** Returns the number of a session's ephemeral znodes. */
     public int countEphemerals(long session) {
-        // A session has one key of its own, and two for each ephemeral znode.
-        return keys.boundTo(session).size() / 2;
+        // A session has one key of its own, two for each ephemeral znode, and any that were put
+        // with it as their lease.
+        SortedSet<Bytes> bound = keys.boundTo(session);
+        int others = bound.headSet(ZnodeKeys.ALL.from()).size()
+                + bound.tailSet(Objects.requireNonNull(ZnodeKeys.ALL.to())).size();
+        return (bound.size() - others) / 2;
     }
 
     /** Returns the sessions of all clients of ZooKeeper in the cluster. */

@@ -106,7 +106,10 @@ final class QueryExecutor {
         }
         StateMachine machine = context.state.machine();
         long before = machine.effort();
-        byte[] body = machine.query(ByteBuffer.wrap(query.question()));
+        Caller caller = query.caller();
+        Access access = machine.access();
+        ByteBuffer question = ByteBuffer.wrap(query.question());
+        byte[] body = caller == null || access == null ? machine.query(question) : access.query(caller, question);
         effort.spend(EACH + machine.effort() - before, body.length);
         if (body.length > Response.MOST_BODY_BYTES) {
             context.refuse(origin, query.id(), Refusal.answerTooLarge(Outcome.NOT_DONE, "the answer", body));

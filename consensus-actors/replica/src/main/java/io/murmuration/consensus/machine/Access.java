@@ -30,6 +30,9 @@ public interface Access {
     @Nullable
     String refusalOfQuery(Caller caller, ByteBuffer question);
 
+    /** Answers a query that is not refused, without what the caller may not see. */
+    byte[] query(Caller caller, ByteBuffer question);
+
     /** Returns why the caller may not open a session; null if it may. */
     @Nullable
     String refusalOfOpening(Caller caller);

@@ -38,6 +38,7 @@ class GroupFormatsTest {
         String alpha = "alpha 127.0.0.1:7100 1";
         String beta = "bêta [::1]:7101 1";
         entry(Envelope.COMMAND, CounterMachine.number(41), "sum 42, sessions [5], level 1", alpha, beta);
+        entry(Envelope.COMMAND_IN_ORDER, CounterMachine.number(41), "sum 42, sessions [5], level 1", alpha, beta);
         entry(Envelope.OPEN_SESSION, session, "sum 1, sessions [5, 9 lease 60000 ms], level 1", alpha, beta);
         entry(Envelope.CLOSE_SESSION, new byte[0], "sum 1, sessions [5], level 1", alpha, beta);
         entry(Envelope.EXPIRE_SESSIONS, expired, "sum 1, sessions [], level 1", alpha, beta);
@@ -63,12 +64,13 @@ class GroupFormatsTest {
                 .tests();
     }
 
-    /** Adds an entry of session 9, and the state after it. */
+    /** Adds an entry of session 9, or a command of session 5, and the state after it. */
     private void entry(byte kind, byte[] body, String facts, String alpha, String beta) {
+        long session = kind == Envelope.COMMAND || kind == Envelope.COMMAND_IN_ORDER ? 5 : 9;
         list.format(
                 "entry of kind " + kind,
                 "log time 80, " + facts + ", " + alpha + ", " + beta,
-                value -> Envelope.name(Envelope.of(kind, 80, 1_700_000_000_123L, body), kind == 1 ? 5 : 9, 2, 1),
+                value -> Envelope.name(Envelope.of(kind, 80, 1_700_000_000_123L, body), session, 2, 1),
                 payload -> {
                     GroupState state = begun();
                     state.apply(new Entry(1, 4, EntryType.NORMAL, payload));

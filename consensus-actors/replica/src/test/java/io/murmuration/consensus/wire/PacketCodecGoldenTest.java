@@ -50,6 +50,10 @@ class PacketCodecGoldenTest {
                 01 20 0000000000000011 0000000000000001 0000000000000002 0000000000000003
                 0000000000000004 00000001 05
                 """);
+        golden(new Packet.Ask(0x11, new Request.Command(1, 2, 3, 4, new byte[] {5}, true)), """
+                01 20 0000000000000011 0000000000000001 0000000000000002 0000000000000003
+                fffffffffffffffb 00000001 05
+                """);
         golden(
                 new Packet.Ask(0x11, new Request.Query(1, new ReadMode.AtLeast(9), new byte[] {5})),
                 "01 24 0000000000000011 0000000000000001 02 0000000000000009 00000001 05");
@@ -84,6 +88,7 @@ class PacketCodecGoldenTest {
                 boolean isLater = packet instanceof Packet.Report
                         || (packet instanceof Packet.Ask ask
                                 && (ask.request() instanceof Request.AsUser
+                                        || (ask.request() instanceof Request.Command command && command.inOrder())
                                         || ask.request() instanceof Request.Recover
                                         || ask.request() instanceof Request.Decommission));
                 if (!isLater) {

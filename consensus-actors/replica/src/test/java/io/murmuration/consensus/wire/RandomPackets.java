@@ -74,6 +74,7 @@ final class RandomPackets {
                         new Request.CloseSession(number(), number()))));
         packets.add(new Packet.Ask(number(), new Request.Decommission(number())));
         packets.add(new Packet.Ask(number(), new Request.Recover(number(), Request.Recover.Step.FOUND, number())));
+        packets.add(new Packet.Ask(number(), new Request.Command(number(), number(), count(), count(), bytes(), true)));
         return packets;
     }
 

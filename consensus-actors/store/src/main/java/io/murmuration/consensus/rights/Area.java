@@ -24,7 +24,12 @@ public enum Area {
     COUNTER(NamedKeys.COUNTER.prefix(), ""),
     VALUE(NamedKeys.VALUE.prefix(), ""),
     ID(NamedKeys.IDS.prefix(), ""),
-    LIMIT(NamedKeys.LIMIT.prefix(), "");
+    LIMIT(NamedKeys.LIMIT.prefix(), ""),
+    /**
+     * To connect to ZooKeeper's port. It has no names, and needs reading and writing. Its range has
+     * no keys, so it allows nothing else, in any release.
+     */
+    ZOOKEEPER("/_zookeeper_port/", "");
 
     private static final String CONFIG_HISTORY = "/_config/history/";
     private static final String JOB_ELECTIONS = "/_elections/jobs/";

@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Permission;
+import io.murmuration.consensus.znode.ZnodeKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Who may do what, as the keys of the store say at this moment. */
 public final class RightsTable {
+
+    private static final KeyRange ZOOKEEPER = Area.ZOOKEEPER.ranges("").get(0);
 
     private final Accounts keys;
 
@@ -53,6 +56,14 @@ public final class RightsTable {
     /** Says whether the caller may do everything. */
     public boolean mayAll(Caller caller) {
         return rightsOf(caller) == Rights.ALL;
+    }
+
+    /** Returns why the caller may not connect to ZooKeeper's port; null if it may. */
+    public @Nullable String refusalOfZooKeeper(Caller caller) {
+        Rights rights = rightsOf(caller);
+        return rights.mayRead(ZOOKEEPER) && rights.mayWrite(ZOOKEEPER)
+                ? null
+                : caller + " has no role with the right zookeeper: see murmuration role grant ROLE zookeeper";
     }
 
     /** Returns why the caller is not who its token has said; null if it is, or has shown none. */
@@ -178,7 +189,9 @@ public final class RightsTable {
             return null;
         }
         if (EtcdCallers.isWithoutKeys(caller)) {
-            return refusalOfBound(caller, session, writes);
+            return keys.boundTo(session).contains(ZnodeKeys.session(session))
+                    ? caller + " may not use session " + Long.toHexString(session) + " of a ZooKeeper client"
+                    : refusalOfBound(caller, session, writes);
         }
         if (!hasToken(caller)) {
             return refusalOfToken(caller);

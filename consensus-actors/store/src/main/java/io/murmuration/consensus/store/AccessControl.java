@@ -13,8 +13,11 @@ import io.murmuration.consensus.machine.Audit;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.consensus.rights.EtcdCallers;
 import io.murmuration.consensus.rights.RightsTable;
+import io.murmuration.consensus.znode.ZnodeCommand;
+import io.murmuration.consensus.znode.ZnodeKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +51,34 @@ final class AccessControl implements Access {
      * @throws CoordinationException with {@link Reason#PERMISSION_DENIED}
      */
     void check(Caller caller, StoreCommand command) {
-        String refusal = rights.mayAll(caller) ? null : refusalOf(caller, command.needs(), true);
+        if (rights.mayAll(caller)) {
+            return;
+        }
+        String refusal = command instanceof ZnodeCommand
+                ? refusalOfTree(caller, "change")
+                : refusalOf(caller, command.needs(), true);
         if (refusal != null) {
             throw CoordinationException.refused(Reason.PERMISSION_DENIED, refusal);
         }
+    }
+
+    /**
+     * Says whether a caller sees the keys of ZooKeeper's tree. For all others they do not exist,
+     * since a right to keys would pass by the access lists of the znodes.
+     *
+     * @param caller null = a node
+     */
+    boolean showsTree(@Nullable Caller caller) {
+        return caller == null || rights.mayAll(caller);
+    }
+
+    private static String refusalOfTree(Caller caller, String what) {
+        return caller + " may not " + what + " ZooKeeper's tree as keys: that needs the role root";
+    }
+
+    @Nullable
+    String refusalOfZooKeeper(Caller caller) {
+        return rights.refusalOfZooKeeper(caller);
     }
 
     private @Nullable String refusalOf(Caller caller, RequiredRights needs, boolean isCommand) {
@@ -62,7 +89,8 @@ final class AccessControl implements Access {
             }
         }
         for (KeyRange range : needs.reads()) {
-            String refusal = rights.refusalOfRead(caller, range);
+            // A command is not refused for the tree, as replicas of older releases would apply it.
+            String refusal = isCommand ? rights.refusalOfRead(caller, range) : refusalOfRead(caller, range);
             if (refusal != null) {
                 return refusal;
             }
@@ -88,7 +116,15 @@ final class AccessControl implements Access {
 
     @Override
     public @Nullable String refusalOfRead(Caller caller, KeyRange range) {
-        return rights.refusalOfRead(caller, range);
+        String refusal = rights.refusalOfRead(caller, range);
+        return refusal == null && isInTree(range) && !showsTree(caller) ? refusalOfTree(caller, "read") : refusal;
+    }
+
+    private static boolean isInTree(KeyRange range) {
+        Bytes to = range.to();
+        return ZnodeKeys.isOurs(range.from())
+                && to != null
+                && (ZnodeKeys.isOurs(to) || Objects.equals(to, ZnodeKeys.ALL.to()));
     }
 
     @Override
@@ -110,10 +146,15 @@ final class AccessControl implements Access {
             return null; // all reads at etcd's port come this way: they are not read twice
         }
         try {
-            return refusalOf(caller, store.readQuery(question).needs().get(), false);
+            return refusalOf(caller, store.readQuery(question, false).needs().get(), false);
         } catch (CoordinationException unreadable) {
             return unreadable.getMessage();
         }
+    }
+
+    @Override
+    public byte[] query(Caller caller, ByteBuffer question) {
+        return store.query(question, showsTree(caller));
     }
 
     @Override
@@ -149,7 +190,7 @@ final class AccessControl implements Access {
     @Override
     public Audit describeQuery(ByteBuffer question, String refusal) {
         try {
-            RequiredRights needs = store.readQuery(question).needs().get();
+            RequiredRights needs = store.readQuery(question, false).needs().get();
             return new Audit(needs.action(), shown(needs.reads(), needs.writes()), refusal, 0);
         } catch (CoordinationException unreadable) {
             return new Audit("unreadable query", "", refusal, 0);

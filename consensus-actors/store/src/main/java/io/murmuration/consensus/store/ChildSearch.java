@@ -4,6 +4,8 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.znode.ZnodeKeys;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +21,16 @@ final class ChildSearch {
     private final KeySpace keys;
     private final long asOf;
     private final Bytes top;
+    private final boolean showsTree;
     private final Output out;
     private int entries;
     private int bytesLeft = Limits.ANSWER_BYTES;
 
-    private ChildSearch(KeySpace keys, long asOf, Bytes path, Output out) {
+    private ChildSearch(KeySpace keys, long asOf, Bytes path, boolean showsTree, Output out) {
         this.keys = keys;
         this.asOf = asOf;
         this.top = endsWithSlash(path) ? path : path.concat(BELOW);
+        this.showsTree = showsTree;
         this.out = out;
     }
 
@@ -40,8 +44,8 @@ final class ChildSearch {
     }
 
     /** Writes whether some were left out, their number, and each child with its two flags. */
-    static void write(KeySpace keys, long asOf, Bytes path, Output out) {
-        ChildSearch search = new ChildSearch(keys, asOf, path, out);
+    static void write(KeySpace keys, long asOf, Bytes path, boolean showsTree, Output out) {
+        ChildSearch search = new ChildSearch(keys, asOf, path, showsTree, out);
         int head = out.size();
         out.flag(false).i4(0);
         boolean more = search.run();
@@ -98,7 +102,9 @@ final class ChildSearch {
             found[0] = version.key();
             return false;
         });
-        return found[0];
+        return found[0] != null && !showsTree && ZnodeKeys.isOurs(found[0])
+                ? first(new KeyRange(Objects.requireNonNull(ZnodeKeys.ALL.to()), range.to()))
+                : found[0];
     }
 
     private static int slashAfter(Bytes key, int from) {

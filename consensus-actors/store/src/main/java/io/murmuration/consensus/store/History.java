@@ -1,5 +1,8 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Caller;
+
 /**
  * The kept changes of the store by revision. Call it from the thread that applies commands, between
  * two commands.
@@ -26,4 +29,9 @@ public interface History {
      * @throws IllegalArgumentException if {@code from} is below {@link #compactedBelow}
      */
     long read(long from, long maxBytes, RevisionSink sink);
+
+    /** Says whether a user's watch leaves out a key, although the user may read its range. */
+    default boolean hides(Bytes key, Caller caller) {
+        return false;
+    }
 }

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.rights.RightsKeys;
+import io.murmuration.consensus.znode.ZnodeKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -18,25 +19,28 @@ final class KeyView {
     /** Keys of the store, or one entry that is going to be put. */
     private record Part(KeyRange range, @Nullable Version entry) {}
 
+    /** What a view leaves out beside users and roles. */
+    record Hiding(boolean reserved, boolean tree) {}
+
     private final KeySpace keys;
-    private final boolean hidesReserved;
+    private final Hiding hiding;
 
     /** Disjoint, by their first keys. Those without an entry are deletions. */
     private @Nullable TreeMap<Bytes, Part> planned;
 
-    private KeyView(KeySpace keys, boolean hidesReserved) {
+    private KeyView(KeySpace keys, Hiding hiding) {
         this.keys = keys;
-        this.hidesReserved = hidesReserved;
+        this.hiding = hiding;
     }
 
-    /** Returns the view of all {@link VisibleKeys}. */
-    static KeyView of(KeySpace keys) {
-        return new KeyView(keys, false);
+    /** Returns the view of all {@link VisibleKeys}, with or without those of ZooKeeper's tree. */
+    static KeyView of(KeySpace keys, boolean showsTree) {
+        return new KeyView(keys, new Hiding(false, !showsTree));
     }
 
     /** Returns the view whose ranges leave out reserved keys, unless they begin at one. */
-    static KeyView withoutReserved(KeySpace keys) {
-        return new KeyView(keys, true);
+    static KeyView withoutReserved(KeySpace keys, boolean showsTree) {
+        return new KeyView(keys, new Hiding(true, !showsTree));
     }
 
     /** Shows an entry from now on. No other planned change may concern its key. */
@@ -80,7 +84,7 @@ final class KeyView {
 
     /** Returns the number of keys in a range, without visiting each. */
     long count(KeyRange range, long asOf) {
-        long count = asOf == KeySpace.NOW ? -1 : keys.pageCounts().take(range, asOf, hidesReserved);
+        long count = asOf == KeySpace.NOW ? -1 : keys.pageCounts().take(range, asOf, hiding);
         if (count >= 0) {
             return count;
         }
@@ -95,18 +99,24 @@ final class KeyView {
     void noteRest(KeyRange range, Bytes last, long asOf, long count) {
         Bytes next = KeyRange.single(last).to();
         if (asOf != KeySpace.NOW && next != null) {
-            keys.pageCounts().add(new KeyRange(next, range.to()), asOf, hidesReserved, count);
+            keys.pageCounts().add(new KeyRange(next, range.to()), asOf, hiding, count);
         }
     }
 
     /** Returns what is seen of a range, in order. */
     private List<Part> parts(KeyRange range, long asOf) {
-        KeyRange hidden = hidesReserved && !TxnValidation.RESERVED.contains(range.from())
+        KeyRange hidden = hiding.reserved() && !TxnValidation.RESERVED.contains(range.from())
                 ? TxnValidation.RESERVED
                 : RightsKeys.ALL;
         List<Part> parts = new ArrayList<>(2);
         add(before(range, hidden.from()), asOf, parts);
-        add(from(range, hidden.to()), asOf, parts);
+        KeyRange rest = from(range, hidden.to());
+        if (hiding.tree()) {
+            // The tree is within the reserved keys, and behind users and roles.
+            add(before(rest, ZnodeKeys.ALL.from()), asOf, parts);
+            rest = from(rest, ZnodeKeys.ALL.to());
+        }
+        add(rest, asOf, parts);
         return parts;
     }
 

@@ -13,23 +13,23 @@ final class PageCounts {
 
     private static final int READERS = 32;
 
-    private record Rest(KeyRange range, long asOf, boolean hidesReserved, long count) {}
+    private record Rest(KeyRange range, long asOf, KeyView.Hiding hiding, long count) {}
 
     private final ArrayDeque<Rest> rests = new ArrayDeque<>();
 
-    void add(KeyRange range, long asOf, boolean hidesReserved, long count) {
+    void add(KeyRange range, long asOf, KeyView.Hiding hiding, long count) {
         if (rests.size() == READERS) {
             rests.remove();
         }
-        rests.add(new Rest(range, asOf, hidesReserved, count));
+        rests.add(new Rest(range, asOf, hiding, count));
     }
 
     /** Returns and forgets the count of a range; -1 if it is not known. */
-    long take(KeyRange range, long asOf, boolean hidesReserved) {
+    long take(KeyRange range, long asOf, KeyView.Hiding hiding) {
         for (Iterator<Rest> all = rests.iterator(); all.hasNext(); ) {
             Rest rest = all.next();
             if (rest.asOf() == asOf
-                    && rest.hidesReserved() == hidesReserved
+                    && rest.hiding().equals(hiding)
                     && rest.range().equals(range)) {
                 all.remove();
                 return rest.count();

@@ -55,8 +55,8 @@ final class Search {
     /**
      * Writes the entries found, at most {@code maxBytes} of them; returns how many bytes are left.
      */
-    static int write(Op.Range query, KeySpace keys, int maxBytes, Output out) {
-        Search search = run(EtcdStep.Select.of(query), KeyView.of(keys), maxBytes);
+    static int write(Op.Range query, KeyView view, int maxBytes, Output out) {
+        Search search = run(EtcdStep.Select.of(query), view, maxBytes);
         search.write(out);
         return maxBytes - search.bytes();
     }

@@ -151,12 +151,12 @@ public final class Store implements StateMachine, History {
     }
 
     /** Reads a query, as {@link #read} does. Queries are numbered apart from commands. */
-    StoreQuery readQuery(ByteBuffer query) {
+    StoreQuery readQuery(ByteBuffer query, boolean showsTree) {
         Input in = StoreFormat.open(query);
         int number = StoreFormat.number(in);
         return switch (number) {
-            case StoreCodec.RANGE -> Queries.range(in, keys);
-            case StoreCodec.CHILDREN -> Queries.children(in, keys);
+            case StoreCodec.RANGE -> Queries.range(in, keys, showsTree);
+            case StoreCodec.CHILDREN -> Queries.children(in, keys, showsTree);
             case StoreCodec.STATUS -> Queries.status(in, false, keys);
             case StoreCodec.SESSION_KEYS -> Queries.sessionKeys(in, keys);
             case StoreCodec.SESSION_KEYS_AFTER -> Queries.sessionKeysAfter(in, keys);
@@ -166,8 +166,8 @@ public final class Store implements StateMachine, History {
             case RightsMessages.KEYS -> RightsMessages.readKeys(in, accountKeys());
             case RightsMessages.PERMIT -> RightsMessages.readPermit(in);
             case StoreCodec.FULL_STATUS -> Queries.status(in, true, keys);
-            case StoreFormat.STEP -> new EtcdStepCommand(EtcdStepCodec.read(in), this).asQuery();
-            case StoreCodec.HASH -> KeysHash.read(in, keys);
+            case StoreFormat.STEP -> new EtcdStepCommand(EtcdStepCodec.read(in), this).asQuery(showsTree);
+            case StoreCodec.HASH -> KeysHash.read(in, keys, showsTree);
             case MemberNotes.QUERY -> MemberNotes.readQuery(in, keys);
             default -> throw StoreFormat.unknown("query", number);
         };
@@ -190,7 +190,11 @@ public final class Store implements StateMachine, History {
 
     @Override
     public byte[] query(ByteBuffer query) {
-        return StoreFormat.answer(answer -> readQuery(query).answer().accept(answer), keys::revision);
+        return query(query, true);
+    }
+
+    byte[] query(ByteBuffer query, boolean showsTree) {
+        return StoreFormat.answer(answer -> readQuery(query, showsTree).answer().accept(answer), keys::revision);
     }
 
     @Override
@@ -372,6 +376,16 @@ public final class Store implements StateMachine, History {
     /** Returns ZooKeeper's tree, which is another object after a snapshot was restored. */
     public ZnodeTable znodes() {
         return znodes;
+    }
+
+    /** Returns why a user may not connect to ZooKeeper's port; null if it may. */
+    public @Nullable String refusalOfZooKeeper(Caller user) {
+        return access.refusalOfZooKeeper(user);
+    }
+
+    @Override
+    public boolean hides(Bytes key, Caller caller) {
+        return ZnodeKeys.isOurs(key) && !access.showsTree(caller);
     }
 
     @Override

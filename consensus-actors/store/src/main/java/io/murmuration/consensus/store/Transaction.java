@@ -25,15 +25,17 @@ final class Transaction {
     private final KeySpace keys;
     private final SessionView sessions;
     private final List<Op> ops;
+    private final boolean showsTree;
     private final Bytes[] numbered; // keys of sequential puts
     private long growth;
     private int bound;
     private long answerBytes;
 
-    private Transaction(KeySpace keys, SessionView sessions, List<Op> ops) {
+    private Transaction(KeySpace keys, SessionView sessions, List<Op> ops, boolean showsTree) {
         this.keys = keys;
         this.sessions = sessions;
         this.ops = ops;
+        this.showsTree = showsTree;
         this.numbered = new Bytes[ops.size()];
     }
 
@@ -45,7 +47,12 @@ final class Transaction {
      * @throws CoordinationException if it is rejected; then nothing has changed
      */
     static void run(boolean holds, List<Op> ops, RecipeKeys store, Output answer) {
-        Transaction transaction = new Transaction(store.keys(), store.sessions(), ops);
+        run(holds, ops, store, false, answer);
+    }
+
+    /** Does the same, and may show ZooKeeper's tree to the operations that read. */
+    static void run(boolean holds, List<Op> ops, RecipeKeys store, boolean showsTree, Output answer) {
+        Transaction transaction = new Transaction(store.keys(), store.sessions(), ops, showsTree);
         transaction.check();
         transaction.execute(holds, answer);
     }
@@ -169,7 +176,7 @@ final class Transaction {
                 bytesLeft = delete(delete, bytesLeft, out);
             } else if (op instanceof Op.Range search) {
                 out.u1(Input.RANGE);
-                bytesLeft = Search.write(search, keys, bytesLeft, out);
+                bytesLeft = Search.write(search, KeyView.of(keys, showsTree), bytesLeft, out);
             }
         }
     }

@@ -161,7 +161,8 @@ class TxnCommand implements StoreCommand {
 
     @Override
     public void apply(Applied at, Output answer) {
-        boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys()), store.locks(), at.level());
-        Transaction.run(holds, holds ? txn.then() : txn.otherwise(), store.recipeKeys(), answer);
+        boolean showsTree = store.access().showsTree(at.caller());
+        boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys(), showsTree), store.locks(), at.level());
+        Transaction.run(holds, holds ? txn.then() : txn.otherwise(), store.recipeKeys(), showsTree, answer);
     }
 }

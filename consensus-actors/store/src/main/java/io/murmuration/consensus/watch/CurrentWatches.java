@@ -93,7 +93,7 @@ final class CurrentWatches {
             index.find(change.entry().key(), found);
             steps += 1 + found.size();
             for (Watch watch : found) {
-                if (watch.gather(head, change)) {
+                if (watch.gather(head, change, history)) {
                     touched.add(watch);
                 }
             }

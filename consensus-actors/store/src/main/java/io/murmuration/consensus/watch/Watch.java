@@ -8,6 +8,7 @@ import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchEvent.Change;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.Request.OpenWatch;
+import io.murmuration.consensus.store.History;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,9 +107,10 @@ final class Watch {
      *
      * @return whether it is the first selected change of this revision
      */
-    boolean gather(long revision, Change change) {
+    boolean gather(long revision, Change change, History history) {
         if (revision < next
                 || !(change.isDelete() ? spec.deletes() : spec.puts())
+                || (caller != null && history.hides(change.entry().key(), caller))
                 || (glob != null && !glob.matches(change.entry().key()))) {
             return false;
         }

@@ -312,7 +312,7 @@ public final class WatchHub implements WatchService {
         boolean touches = false;
         for (Change change : changes) {
             if (watch.scope().contains(change.entry().key())) {
-                touches |= watch.gather(revision, change);
+                touches |= watch.gather(revision, change, history);
             }
         }
         if (touches) {

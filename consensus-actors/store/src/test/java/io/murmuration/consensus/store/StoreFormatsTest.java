@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.Compare.Relation;
 import io.murmuration.consensus.api.Compare.Target;
 import io.murmuration.consensus.api.ConfigEdit;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Proclaim;
@@ -22,6 +23,13 @@ import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.lock.LockMessages;
 import io.murmuration.consensus.lock.ProclaimCommand;
 import io.murmuration.consensus.lock.ReleaseCommand;
+import io.murmuration.consensus.znode.AccessList;
+import io.murmuration.consensus.znode.Identity;
+import io.murmuration.consensus.znode.Znode;
+import io.murmuration.consensus.znode.ZnodeCodec;
+import io.murmuration.consensus.znode.ZnodeError;
+import io.murmuration.consensus.znode.ZnodeOp;
+import io.murmuration.consensus.znode.ZnodeRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +77,7 @@ class StoreFormatsTest {
                 ClaimCommand::txn);
         commandsForLocks();
         commandsForEtcd();
+        formatsOfTheTree();
         ConfigEdit[] edits = {
             ConfigEdit.set("set", "content"), ConfigEdit.remove("removed").expecting(3), ConfigEdit.restore("back", 2)
         };
@@ -131,6 +140,31 @@ class StoreFormatsTest {
                 new BeginCommand(store.keys()),
                 same -> StoreCodec.encodeBegin(),
                 in -> new BeginCommand(in, store.keys()));
+    }
+
+    private void formatsOfTheTree() {
+        Identity ann = new Identity(Identity.DIGEST, "ann:hash");
+        AccessList acl = new AccessList(List.of(new AccessList.Entry(AccessList.READ, ann)));
+        List<ZnodeOp> ops = new ArrayList<>();
+        for (ZnodeOp.Kind kind : List.of(ZnodeOp.Kind.PERSISTENT, ZnodeOp.Kind.EPHEMERAL, ZnodeOp.Kind.CONTAINER)) {
+            ops.add(new ZnodeOp.Create("/ä", Bytes.of("data"), acl, kind, kind == ZnodeOp.Kind.EPHEMERAL));
+        }
+        ops.addAll(List.of(
+                new ZnodeOp.Delete("/b", 1),
+                new ZnodeOp.SetData("/c", null, 2),
+                new ZnodeOp.SetAcl("/d", AccessList.OPEN, 3),
+                new ZnodeOp.Check("/e", -1),
+                new ZnodeOp.Invalid(ZnodeError.NO_AUTH)));
+        ZnodeRequest attach = new ZnodeRequest.Attach(5, 6, true, Bytes.of("hash".repeat(8)));
+        command("session of the tree", 30, attach, ZnodeCodec::encode, ZnodeCodec::read);
+        ZnodeRequest write = new ZnodeRequest.Write(5, 6, List.of(ann), ops);
+        command("write to the tree", 30, write, ZnodeCodec::encode, ZnodeCodec::read);
+        Znode znode = new Znode(1, 2, new Znode.Data(3, 4, 5, 6), new Znode.Children(7, 9, 8), 10, acl, 0, true);
+        list.format(
+                "znode",
+                znode,
+                each -> each.encode().toArray(),
+                bytes -> Znode.of(new KeyValue(OWNER, Bytes.wrap(bytes), 1, 1, 1, 0)));
     }
 
     /** Adds a command, whose first two bytes are its kind and format version. */

@@ -44,6 +44,9 @@ final class RightText {
         if (what.equals("key")) {
             return name.isEmpty() ? "all keys" : name.endsWith("/") ? KEYS + name : right;
         }
+        if (what.equals("zookeeper")) {
+            return "znodes at ZooKeeper's port";
+        }
         if (!NAMED.contains(what)) {
             return right;
         }

@@ -5,6 +5,7 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.machine.FeatureLevel;
@@ -149,6 +150,16 @@ public final class LocalTree implements Extension {
                 ? "the cluster is at feature level " + status.level() + ", and ZooKeeper's protocol needs "
                         + FeatureLevel.TREE + ": update the nodes below that level"
                 : "";
+    }
+
+    /** Returns why a user may not connect, by the rights that the replica knows; null if it may. */
+    public @Nullable String refusalOf(Caller user) {
+        if (user.isTrusted()) {
+            return null;
+        }
+        String refusal = store == null ? "" : store.refusalOfZooKeeper(user);
+        String why = refusal == null ? "" : whyNotServing();
+        return why.isEmpty() ? refusal : "this node may not know the rights of " + user + ", as " + why;
     }
 
     /** Returns the tree. This and the next two methods need a replica. */

@@ -148,6 +148,10 @@ final class UserRoutes {
             throw new IllegalArgumentException("a permission needs what, and read or write");
         }
         AdminNames.check(area.get().word(), of);
+        if (area.get() == Area.ZOOKEEPER && reads != writes) {
+            throw new IllegalArgumentException(
+                    "the right zookeeper cannot be limited to reading or writing: access lists of znodes do that");
+        }
         List<Permission> added = area.get().ranges(of).stream()
                 .map(range -> new Permission(range, reads, writes))
                 .toList();

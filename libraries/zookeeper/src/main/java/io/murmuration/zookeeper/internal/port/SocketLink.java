@@ -32,6 +32,15 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
     private boolean isReading = true;
     private boolean isBlocked;
 
+    /** Whom the certificate of an admitted client names. */
+    private @Nullable Subject subject;
+
+    /**
+     * The first bytes of the connection's output, if the stream has taken them and the socket has
+     * not. They stay in the output, so that the connection is not closed before they are sent.
+     */
+    private int taken;
+
     SocketLink(Sockets sockets, SocketChannel channel, ByteStream stream) throws IOException {
         this.sockets = sockets;
         this.channel = channel;
@@ -53,9 +62,15 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
 
     @Override
     public void secured(@Nullable Subject peer) {
-        isAdmitted = peer != null || sockets.admitsPlain;
-        if (!isAdmitted) {
-            refused("it does not use TLS; give it a certificate, or set murmuration.zookeeper.insecure = on");
+        String refusal = sockets.admission.refusalOf(peer);
+        if (refusal != null) {
+            refused(refusal);
+            return;
+        }
+        isAdmitted = true;
+        subject = peer;
+        if (peer != null) {
+            sockets.admission.add(peer, this);
         }
     }
 
@@ -112,12 +127,16 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
         try {
             while (!isBlocked && bytes.hasRemaining()) {
                 int length = Math.min(bytes.remaining(), sockets.scratch.capacity());
-                int count = stream.write(sockets.scratch
-                        .clear()
-                        .put(bytes.slice(bytes.position(), length))
-                        .flip());
-                bytes.position(bytes.position() + count);
-                isBlocked = count < length || !stream.flush() || bytes.position() >= MAX_WRITTEN;
+                if (taken == 0) {
+                    taken = stream.write(sockets.scratch
+                            .clear()
+                            .put(bytes.slice(bytes.position(), length))
+                            .flip());
+                }
+                int sent = stream.flush() ? taken : 0;
+                taken -= sent;
+                bytes.position(bytes.position() + sent);
+                isBlocked = sent < length || bytes.position() >= MAX_WRITTEN;
             }
             listen();
         } catch (IOException e) {
@@ -145,6 +164,9 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
 
     @Override
     public void close() {
+        if (subject != null) {
+            sockets.admission.remove(subject, this);
+        }
         if (channel.isOpen()) {
             stream.end();
             Sockets.closeQuietly(channel);

@@ -40,8 +40,7 @@ public final class Sockets {
 
     final Server server;
 
-    /** Whether a client without a certificate is admitted. */
-    final boolean admitsPlain;
+    final Admission admission;
 
     /** What a socket is read into and written from. It is empty between two calls. */
     final ByteBuffer scratch = ByteBuffer.allocateDirect(64 << 10);
@@ -65,9 +64,9 @@ public final class Sockets {
         this.channel = channel;
         address = (InetSocketAddress) channel.getLocalAddress();
         keys = SecuritySettings.from(system.settings().config()).keys();
-        admitsPlain = keys == null || insecure;
         replica = LocalTree.get(system);
         node = new NodeStart(coordination.kv(), replica);
+        admission = new Admission(keys, insecure, replica);
         StoreCalls effects = new StoreCalls(coordination.kv().client(), replica.thread(), this::wake);
         server = new Server(effects, replica, settings, address.getPort(), new SecureRandom());
     }
@@ -143,6 +142,7 @@ public final class Sockets {
     private void tick() {
         if (channel.isOpen()) {
             EventLoop.current().schedule(Server.TICK.toNanos(), this::tick);
+            admission.checkAgain();
             server.tick();
             node.tick();
             replica.report(server.figures().forNode());
