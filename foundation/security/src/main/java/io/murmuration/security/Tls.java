@@ -7,6 +7,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -28,6 +30,12 @@ public final class Tls {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     // ChaCha20 costs eleven times as much for large records.
     private static final String[] SUITES = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};
+
+    private static final List<String> OLDER_SUITES = List.of(
+            "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384");
 
     private Tls() {}
 
@@ -85,6 +93,14 @@ public final class Tls {
         engine.setUseClientMode(false);
         engine.setSSLParameters(parameters(certificate));
         return engine;
+    }
+
+    /** Lets an engine speak TLS 1.2 too, for the clients of other systems. */
+    public static void allowOlder(SSLEngine engine) {
+        engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+        engine.setEnabledCipherSuites(Stream.concat(Stream.of(SUITES), OLDER_SUITES.stream())
+                .filter(List.of(engine.getSupportedCipherSuites())::contains)
+                .toArray(String[]::new));
     }
 
     /** Returns the parameters of a side that connects. */

@@ -78,6 +78,12 @@ public final class TlsStream implements ByteStream {
         return new TlsStream(loop, buffers, channel, engine, keys.keys());
     }
 
+    /** Accepts TLS 1.2 too. Call it before the first read. */
+    public TlsStream allowingOlder() {
+        Tls.allowOlder(engine);
+        return this;
+    }
+
     @Override
     public void start(Owner connection) {
         owner = connection;

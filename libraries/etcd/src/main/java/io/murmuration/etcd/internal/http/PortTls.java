@@ -2,9 +2,9 @@ package io.murmuration.etcd.internal.http;
 
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
+import io.murmuration.security.Tls;
 import io.netty.handler.ssl.SslHandler;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -16,17 +16,6 @@ import javax.net.ssl.SSLEngine;
  * checked.
  */
 final class PortTls {
-
-    /** The clients of etcd 3.4 and early 3.5 speak no newer TLS than 1.2. */
-    private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
-
-    private static final List<String> SUITES = List.of(
-            "TLS_AES_128_GCM_SHA256",
-            "TLS_AES_256_GCM_SHA384",
-            "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
-            "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
-            "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
-            "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384");
 
     private static final String HTTP_1 = "http/1.1";
     private static final String HTTP_2 = "h2";
@@ -44,10 +33,8 @@ final class PortTls {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(false);
         engine.setWantClientAuth(true);
-        engine.setEnabledProtocols(PROTOCOLS.toArray(String[]::new));
-        engine.setEnabledCipherSuites(SUITES.stream()
-                .filter(List.of(engine.getSupportedCipherSuites())::contains)
-                .toArray(String[]::new));
+        // The clients of etcd 3.4 and early 3.5 speak no newer TLS than 1.2.
+        Tls.allowOlder(engine);
         engine.setHandshakeApplicationProtocolSelector((shaking, offered) -> {
             if (offered.contains(HTTP_2) && (isReady.getAsBoolean() || !offered.contains(HTTP_1))) {
                 return HTTP_2;

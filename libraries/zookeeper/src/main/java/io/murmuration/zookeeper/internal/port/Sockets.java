@@ -136,7 +136,9 @@ public final class Sockets {
             return ByteStream.plain(client);
         }
         tls = tls == null ? new TlsBuffers() : tls;
-        return TlsStream.accepting(EventLoop.current(), tls, keys.current(), client);
+        // ZooKeeper's Java client 3.8 speaks TLS 1.2 unless it is told otherwise.
+        return TlsStream.accepting(EventLoop.current(), tls, keys.current(), client)
+                .allowingOlder();
     }
 
     private void tick() {

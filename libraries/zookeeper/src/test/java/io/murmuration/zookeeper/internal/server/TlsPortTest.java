@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -88,9 +89,9 @@ class TlsPortTest {
     }
 
     /** Its small buffer lets the node's writes block soon. */
-    private static Socket connect(String user) throws IOException {
+    private static SSLSocket connect(String user) throws IOException {
         Path keys = write(user, shop.user(user, DAY, Instant.now()));
-        Socket socket =
+        SSLSocket socket = (SSLSocket)
                 LiveKeys.readOnce(keys).current().context().getSocketFactory().createSocket();
         socket.setReceiveBufferSize(8 << 10);
         socket.setSoTimeout(60_000);
@@ -153,6 +154,13 @@ class TlsPortTest {
         assertThat(ruok(connect("ann"))).isEmpty();
         join(users.grant("ann", "apps"));
         assertThat(ruok(connect("ann"))).isEqualTo("imok");
+    }
+
+    @Test
+    void thePortSpeaksTheOlderTlsToo() throws IOException {
+        SSLSocket older = connect("admin");
+        older.setEnabledProtocols(new String[] {"TLSv1.2"});
+        assertThat(ruok(older)).isEqualTo("imok");
     }
 
     @Test
