@@ -17,6 +17,7 @@ import io.murmuration.management.internal.node.RunFile;
 import io.murmuration.membership.JoinRefusedException;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipListener;
+import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
@@ -114,7 +115,10 @@ public final class NodeProcess {
         }
         EtcdEndpoint etcd =
                 etcdAt == null ? null : new EtcdEndpoint(etcdAt.at(), etcdAt.clientUrl(), options.insecure());
-        Config ports = ZooKeeperEndpoint.settings(zookeeperAt, options.insecure());
+        // With keys, only its own setting opens ZooKeeper's port to clients without TLS.
+        boolean isOpen =
+                options.insecure() && SecuritySettings.from(options.config()).keys() == null;
+        Config ports = ZooKeeperEndpoint.settings(zookeeperAt, isOpen);
         Config config = etcd == null
                 ? options.config(ports, ConfigFactory.empty())
                 : options.config(etcd.settings().withFallback(ports), etcd.defaults());
