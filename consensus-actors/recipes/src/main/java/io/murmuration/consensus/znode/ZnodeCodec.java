@@ -6,6 +6,7 @@ import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.StoreFormat;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +22,22 @@ public final class ZnodeCodec {
     private static final int HASH_BYTES = 32;
     private static final int ATTACH = 1;
     private static final int WRITE = 2;
+    private static final int IMPORT = 3;
     private static final int CREATE = 1;
     private static final int DELETE = 2;
     private static final int SET_DATA = 3;
     private static final int SET_ACL = 4;
     private static final int CHECK = 5;
     private static final int INVALID = 6;
+    private static final int STEP_CHECK = 1;
+    private static final int STEP_BEGIN = 2;
+    private static final int STEP_PUT = 3;
+    private static final int STEP_FINISH = 4;
+    private static final int STEP_ABORT = 5;
+
+    /** An import leaves half of all zxids for later. */
+    private static final long MAX_IMPORTED_ZXID = Long.MAX_VALUE / 2;
+
     private static final List<ZnodeOp.Kind> KINDS = List.of(ZnodeOp.Kind.values());
 
     private ZnodeCodec() {}
@@ -37,6 +48,8 @@ public final class ZnodeCodec {
             out.i8(request.session()).i8(request.connection());
             if (request instanceof ZnodeRequest.Attach attach) {
                 out.u1(ATTACH).flag(attach.isNew()).bytes(attach.passwordHash());
+            } else if (request instanceof ZnodeRequest.Import each) {
+                write(each.step(), out.u1(IMPORT));
             } else if (request instanceof ZnodeRequest.Write write) {
                 out.u1(WRITE).i4(write.shown().size());
                 write.shown().forEach(identity -> identity.write(out));
@@ -69,11 +82,49 @@ public final class ZnodeCodec {
         }
     }
 
+    private static void write(ImportStep step, Output out) {
+        if (step instanceof ImportStep.Put put) {
+            out.u1(STEP_PUT).i4(put.znodes().size());
+            put.znodes().forEach(copy -> write(copy, out));
+        } else if (step instanceof ImportStep.Finish finish) {
+            out.u1(STEP_FINISH).i8(finish.zxid());
+        } else if (step instanceof ImportStep.Begin) {
+            out.u1(STEP_BEGIN);
+        } else {
+            out.u1(step instanceof ImportStep.Abort ? STEP_ABORT : STEP_CHECK);
+        }
+    }
+
+    private static void write(ImportStep.Copy copy, Output out) {
+        Znode znode = copy.znode();
+        write(copy.data(), out.key(Bytes.of(copy.path())));
+        out.i8(znode.czxid()).i8(znode.ctime());
+        out.i8(znode.data().mzxid()).i8(znode.data().mtime()).i4(znode.data().version());
+        out.i8(znode.children().pzxid()).i4(znode.children().created());
+        znode.acl().write(out.i4(znode.aversion()));
+    }
+
     private static void write(@Nullable Bytes data, Output out) {
         out.flag(data != null);
         if (data != null) {
             out.value(data);
         }
+    }
+
+    /** Throws a {@link CoordinationException} unless this command is a step of an import. */
+    public static void checkImport(byte[] command) {
+        Input in = StoreFormat.open(ByteBuffer.wrap(command));
+        Input.check(
+                StoreFormat.number(in) == COMMAND && read(in) instanceof ZnodeRequest.Import,
+                "the command is no step of an import");
+    }
+
+    /** Returns whether znodes of an unfinished import are left, from the response to a step. */
+    public static boolean decodeImport(byte[] response) {
+        return StoreFormat.decode(response, in -> {
+            in.i8();
+            return in.flag();
+        });
     }
 
     /** Reads a command behind its number. */
@@ -89,6 +140,10 @@ public final class ZnodeCodec {
                         connection,
                         in.list(in.count(MAX_IDENTITIES, "identities"), Identity::read),
                         in.list(in.count(Limits.DELETIONS * 2, "operations"), ZnodeCodec::op));
+            case IMPORT -> {
+                Input.check(connection != 0, "an import has the number 0");
+                yield new ZnodeRequest.Import(connection, step(in));
+            }
             default -> throw StoreFormat.unknown("request for the tree", kind);
         };
         in.end();
@@ -107,6 +162,38 @@ public final class ZnodeCodec {
             case INVALID -> new ZnodeOp.Invalid(error(in.i4()));
             default -> throw StoreFormat.unknown("operation on the tree", kind);
         };
+    }
+
+    private static ImportStep step(Input in) {
+        int kind = in.u1();
+        return switch (kind) {
+            case STEP_CHECK -> new ImportStep.Check();
+            case STEP_BEGIN -> new ImportStep.Begin();
+            case STEP_PUT -> new ImportStep.Put(in.list(in.count(Limits.ENTRIES, "znodes"), ZnodeCodec::copy));
+            case STEP_FINISH -> {
+                long zxid = in.i8();
+                Input.check(zxid >= 0 && zxid <= MAX_IMPORTED_ZXID, "the zxid of the source is out of range");
+                yield new ImportStep.Finish(zxid);
+            }
+            case STEP_ABORT -> new ImportStep.Abort();
+            default -> throw StoreFormat.unknown("step of an import", kind);
+        };
+    }
+
+    private static ImportStep.Copy copy(Input in) {
+        String path = path(in);
+        Input.check(ZnodePaths.isValid(path) && !path.equals(ZnodePaths.CONFIG), "a path cannot be imported");
+        Bytes data = data(in);
+        Znode znode = new Znode(
+                in.i8(),
+                in.i8(),
+                new Znode.Data(in.i8(), in.i8(), in.i4(), Znode.lengthOf(data)),
+                new Znode.Children(in.i8(), in.i4(), 0),
+                in.i4(),
+                acl(in),
+                0,
+                false);
+        return new ImportStep.Copy(path, znode, data);
     }
 
     private static String path(Input in) {

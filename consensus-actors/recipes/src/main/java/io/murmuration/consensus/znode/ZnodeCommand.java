@@ -36,6 +36,9 @@ public final class ZnodeCommand implements StoreCommand {
 
     @Override
     public Growth growth(boolean overfull) {
+        if (request instanceof ZnodeRequest.Import each) {
+            return growth(each.step());
+        }
         if (!(request instanceof ZnodeRequest.Write write)) {
             boolean isNew = ((ZnodeRequest.Attach) request).isNew();
             return isNew ? Growth.of(Growth.ofKey(NAME_BYTES, NAME_BYTES, true), Reserve.TREE_SESSIONS) : Growth.NONE;
@@ -49,6 +52,15 @@ public final class ZnodeCommand implements StoreCommand {
             isLeased &= more == 0 || isSmallAndEphemeral(op);
         }
         return Growth.of(bytes, isLeased ? Reserve.LEASED_KEYS : Reserve.NONE);
+    }
+
+    /** The other steps set a few small keys, and must be able to empty a full store. */
+    private static Growth growth(ImportStep step) {
+        return step instanceof ImportStep.Put put
+                ? Growth.of(put.znodes().stream()
+                        .mapToLong(copy -> copy.sizeBytes() + 2 * Growth.KEY_BYTES)
+                        .sum())
+                : Growth.NONE;
     }
 
     private long growth(ZnodeOp op, boolean overfull) {
@@ -76,6 +88,8 @@ public final class ZnodeCommand implements StoreCommand {
     public void apply(Applied at, Output answer) {
         if (request instanceof ZnodeRequest.Write write) {
             table.write(at, write);
+        } else if (request instanceof ZnodeRequest.Import each) {
+            answer.flag(table.imports().apply(each.connection(), each.step()));
         } else {
             table.attach((ZnodeRequest.Attach) request);
         }

@@ -12,6 +12,8 @@ import io.murmuration.consensus.api.KeyRange;
  *   /_zookeeper/nodes/app//config    its other fields: see {@link Znode}
  *   /_zookeeper/empty/app            when the container /app is looked at
  *   /_zookeeper/sessions/1a2b        the connection of a session, and the hash of its password
+ *   /_zookeeper/import               the number of an import, until it has finished
+ *   /_zookeeper/zxid-offset          by how much zxids exceed revisions, after an import
  * </pre>
  *
  * <p>No path has two slashes in a row, so the children of a znode are one range, and all znodes
@@ -30,6 +32,10 @@ public final class ZnodeKeys {
     /** All keys of the tree. */
     public static final KeyRange ALL = KeyRange.prefix(Bytes.of(TOP));
 
+    static final Bytes IMPORT = Bytes.of(TOP + "import");
+    static final Bytes ZXID_OFFSET = Bytes.of(TOP + "zxid-offset");
+    static final KeyRange ALL_DATA = KeyRange.prefix(DATA_BYTES);
+    static final KeyRange ALL_NODES = KeyRange.prefix(Bytes.of(NODES));
     static final KeyRange ALL_EMPTY = KeyRange.prefix(Bytes.of(EMPTY));
     static final KeyRange ALL_SESSIONS = KeyRange.prefix(SESSIONS_BYTES);
 

@@ -11,9 +11,9 @@ public final class ZnodePaths {
     /** Bytes of a path. It then fits a key. */
     private static final int MAX_BYTES = 4_000;
 
-    static final String SYSTEM = "/zookeeper";
-    static final String QUOTAS = "/zookeeper/quota";
-    static final String CONFIG = "/zookeeper/config";
+    public static final String SYSTEM = "/zookeeper";
+    public static final String QUOTAS = "/zookeeper/quota";
+    public static final String CONFIG = "/zookeeper/config";
 
     /** The znodes that exist from the beginning and cannot be deleted, parents first. */
     public static final List<String> FIXED = List.of(ROOT, SYSTEM, CONFIG, QUOTAS);

@@ -29,4 +29,18 @@ public sealed interface ZnodeRequest {
      * has reached this place in the log.
      */
     record Write(long session, long connection, List<Identity> shown, List<ZnodeOp> ops) implements ZnodeRequest {}
+
+    /**
+     * A step of an import, which comes from the command line and has no session. Its result is in
+     * the response.
+     *
+     * @param connection the number of the import, not 0
+     */
+    record Import(long connection, ImportStep step) implements ZnodeRequest {
+
+        @Override
+        public long session() {
+            return 0;
+        }
+    }
 }

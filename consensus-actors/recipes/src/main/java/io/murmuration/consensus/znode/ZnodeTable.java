@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's tree in a store. A zxid is a revision of the store, and a session is one of its
- * leases. Single-threaded: the port reads the tree on the thread of the replica, between two
- * commands.
+ * ZooKeeper's tree in a store. A zxid is a revision of the store plus the offset of an import, and
+ * a session is one of its leases. Single-threaded: the port reads the tree on the thread of the
+ * replica, between two commands.
  */
 public final class ZnodeTable {
 
@@ -37,16 +37,27 @@ public final class ZnodeTable {
     private final KeyStore keys;
     private final ZnodeListener listener;
     private final EmptyContainers containers;
+    private final ZnodeImport imports;
 
     public ZnodeTable(KeyStore keys, ZnodeListener listener) {
         this.keys = keys;
         this.listener = listener;
         containers = new EmptyContainers(keys);
+        imports = new ZnodeImport(keys, this::plant);
     }
 
     /** Returns the zxid of the last change that this replica has applied. */
     public long zxid() {
-        return keys.revision();
+        return keys.revision() + imports.zxidOffset();
+    }
+
+    /** Returns whether an import has begun and not finished. The tree takes no session then. */
+    public boolean isImporting() {
+        return imports.isUnfinished();
+    }
+
+    ZnodeImport imports() {
+        return imports;
     }
 
     private ZnodeDraft draft() {
@@ -59,7 +70,7 @@ public final class ZnodeTable {
         boolean fits = known == null
                 ? request.isNew() && keys.isLive(request.session())
                 : known.value().startsWith(request.passwordHash());
-        if (!fits) {
+        if (!fits || isImporting()) {
             listener.applied(request, new Outcome(zxid(), List.of(), ZnodeError.SESSION_EXPIRED));
             return;
         }

@@ -71,6 +71,7 @@ public final class Murmuration implements Runnable {
             ServiceCommand.class,
             RaftCommand.class,
             BackupCommand.class,
+            ZooKeeperCommand.class,
             DemoCommand.class,
             CompletionCommand.class,
             WarmUpCommand.class,

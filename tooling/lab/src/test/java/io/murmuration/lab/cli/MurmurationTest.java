@@ -234,6 +234,12 @@ class MurmurationTest {
                 "raft adopt --data . --name a\tb",
                 "raft recover",
                 "raft recover --data no/such/folder",
+                "zookeeper",
+                "zookeeper import",
+                "zookeeper import --from a:b",
+                "zookeeper import --from a:1/b/",
+                "zookeeper import --from a:1 --digest secret",
+                "zookeeper import --from a:1 --digest-file no/such/file",
                 "raft reset",
                 "raft reset --data no/such/folder"
             })

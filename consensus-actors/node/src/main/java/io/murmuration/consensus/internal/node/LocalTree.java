@@ -145,6 +145,8 @@ public final class LocalTree implements Extension {
             return "it knows no leader";
         } else if (status.replicas().stream().noneMatch(each -> each.address().replica() == status.replica())) {
             return "its replica has not joined the cluster yet";
+        } else if (tree().isImporting()) {
+            return "an import of the tree has not finished: wait for `murmuration zookeeper import`, or run it again";
         }
         return status.level() < FeatureLevel.TREE
                 ? "the cluster is at feature level " + status.level() + ", and ZooKeeper's protocol needs "

@@ -99,6 +99,7 @@ final class Routes {
         store("GET", "/kv/status", SMALL, BY_STORE, StoreRoutes::status);
         store("POST", "/kv/txn", SMALL, BY_STORE, StoreRoutes::commit);
         watch("GET", "/kv/watch", BY_STORE, WatchRoutes::keys);
+        store("POST", "/zookeeper/import", SMALL, BY_STORE, StoreRoutes::importZnodes);
         store("GET", "/leases", LARGE, BY_STORE, StoreRoutes::leases);
         store("POST", "/leases", SMALL, BY_STORE, StoreRoutes::grant);
         store("DELETE", "/leases", SMALL, BY_STORE, StoreRoutes::revoke);

@@ -15,6 +15,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.Response.SessionState;
+import io.murmuration.consensus.znode.ZnodeCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -138,6 +139,15 @@ final class StoreRoutes {
     static Answer commit(ClusterStore store, Request request) throws IOException, InterruptedException {
         Txn txn = TxnJson.read(WrittenJson.read("the transaction", request.body()));
         return Answer.json(200, StoreJson.txn(await(store.commit(txn))));
+    }
+
+    /** Passes on one step of {@code zookeeper import}, which is a command of the store already. */
+    static Answer importZnodes(ClusterStore store, Request request) throws IOException, InterruptedException {
+        request.refuseOthers();
+        byte[] step = request.body();
+        ZnodeCodec.checkImport(step);
+        boolean areLeft = await(store.kv().client().command(() -> step, ZnodeCodec::decodeImport));
+        return Answer.json(200, object().put("left", areLeft));
     }
 
     /** Reads the parameters of {@code /kv/watch}. */

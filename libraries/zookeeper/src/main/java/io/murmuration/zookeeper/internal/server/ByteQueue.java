@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 /** Bytes that wait. Its array grows as they come, and the owner is told by how much. */
-final class ByteQueue {
+public final class ByteQueue {
 
     private static final int FIRST_BYTES = 256;
 
@@ -19,11 +19,11 @@ final class ByteQueue {
     private int first;
 
     /** @param grown gets each change of {@link #heapBytes} */
-    ByteQueue(LongConsumer grown) {
+    public ByteQueue(LongConsumer grown) {
         this.grown = grown;
     }
 
-    int size() {
+    public int size() {
         return bytes.position() - first;
     }
 
@@ -55,7 +55,7 @@ final class ByteQueue {
     }
 
     /** Returns the bytes that wait, without taking them. */
-    ByteBuffer peek() {
+    public ByteBuffer peek() {
         return bytes.slice(first, size());
     }
 
@@ -70,7 +70,7 @@ final class ByteQueue {
     /**
      * Takes bytes from the beginning. A buffer from {@link #peek} keeps them until the next put.
      */
-    void skip(int length) {
+    public void skip(int length) {
         first += length;
         if (size() == 0 && bytes.capacity() > LARGE_BYTES) {
             clear();

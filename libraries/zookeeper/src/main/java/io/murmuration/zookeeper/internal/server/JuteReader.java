@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one request in Jute, ZooKeeper's format. Each method throws {@link ZnodeError#MARSHALLING}
+ * Reads one message in Jute, ZooKeeper's format. Each method throws {@link ZnodeError#MARSHALLING}
  * if the bytes end too early.
  */
-final class JuteReader {
+public final class JuteReader {
 
     private final ByteBuffer bytes;
 
-    JuteReader(ByteBuffer bytes) {
+    public JuteReader(ByteBuffer bytes) {
         this.bytes = bytes;
     }
 
@@ -27,16 +27,15 @@ final class JuteReader {
         return take(1).get() != 0;
     }
 
-    int i4() {
+    public int i4() {
         return take(Integer.BYTES).getInt();
     }
 
-    long i8() {
+    public long i8() {
         return take(Long.BYTES).getLong();
     }
 
-    @Nullable
-    Bytes buffer() {
+    public @Nullable Bytes buffer() {
         int length = i4();
         if (length == -1) {
             return null;
@@ -48,7 +47,7 @@ final class JuteReader {
     }
 
     /** Reads a string that must not be null. */
-    String text() {
+    public String text() {
         Bytes utf8 = buffer();
         if (utf8 == null) {
             throw ZnodeError.MARSHALLING.exception();
@@ -57,12 +56,12 @@ final class JuteReader {
     }
 
     /** Reads a string; null counts as empty. */
-    String textOrEmpty() {
+    public String textOrEmpty() {
         Bytes utf8 = buffer();
         return utf8 == null ? "" : utf8.utf8();
     }
 
-    List<String> texts() {
+    public List<String> texts() {
         List<String> all = new ArrayList<>();
         for (int left = i4(); left > 0; left--) {
             all.add(text());

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes messages in Jute, ZooKeeper's format, each with its length before it. */
-final class JuteWriter {
+public final class JuteWriter {
 
     private static final int STAT_BYTES = 68;
 
@@ -16,12 +16,12 @@ final class JuteWriter {
     /** Where the message that is being written begins. */
     private int start;
 
-    JuteWriter(ByteQueue out) {
+    public JuteWriter(ByteQueue out) {
         this.out = out;
     }
 
     /** Begins a message without a header. */
-    JuteWriter begin() {
+    public JuteWriter begin() {
         start = out.size();
         return i4(0);
     }
@@ -41,21 +41,21 @@ final class JuteWriter {
         out.cut(start + size);
     }
 
-    void end() {
+    public void end() {
         out.setIntAt(start, size() - Integer.BYTES);
     }
 
-    JuteWriter flag(boolean value) {
+    public JuteWriter flag(boolean value) {
         out.room(1).put((byte) (value ? 1 : 0));
         return this;
     }
 
-    JuteWriter i4(int value) {
+    public JuteWriter i4(int value) {
         out.room(Integer.BYTES).putInt(value);
         return this;
     }
 
-    JuteWriter i8(long value) {
+    public JuteWriter i8(long value) {
         out.room(Long.BYTES).putLong(value);
         return this;
     }
@@ -66,11 +66,11 @@ final class JuteWriter {
         return this;
     }
 
-    JuteWriter buffer(@Nullable Bytes bytes) {
+    public JuteWriter buffer(@Nullable Bytes bytes) {
         return bytes == null ? i4(-1) : i4(bytes.size()).raw(bytes);
     }
 
-    JuteWriter text(String text) {
+    public JuteWriter text(String text) {
         return buffer(Bytes.of(text));
     }
 

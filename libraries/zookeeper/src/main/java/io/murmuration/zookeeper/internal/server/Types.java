@@ -1,17 +1,17 @@
 package io.murmuration.zookeeper.internal.server;
 
 /** The types of requests, and the numbers that stand in the place of a request's number. */
-final class Types {
+public final class Types {
 
     static final int CREATE = 1;
     static final int DELETE = 2;
     static final int EXISTS = 3;
-    static final int GET_DATA = 4;
+    public static final int GET_DATA = 4;
     static final int SET_DATA = 5;
-    static final int GET_ACL = 6;
+    public static final int GET_ACL = 6;
     static final int SET_ACL = 7;
-    static final int GET_CHILDREN = 8;
-    static final int SYNC = 9;
+    public static final int GET_CHILDREN = 8;
+    public static final int SYNC = 9;
     static final int PING = 11;
     static final int GET_CHILDREN2 = 12;
     static final int CHECK = 13;
@@ -23,7 +23,7 @@ final class Types {
     static final int CREATE_CONTAINER = 19;
     static final int CREATE_TTL = 21;
     static final int MULTI_READ = 22;
-    static final int AUTH = 100;
+    public static final int AUTH = 100;
     static final int SET_WATCHES = 101;
     static final int SASL = 102;
     static final int GET_EPHEMERALS = 103;
@@ -31,7 +31,7 @@ final class Types {
     static final int SET_WATCHES2 = 105;
     static final int ADD_WATCH = 106;
     static final int WHO_AM_I = 107;
-    static final int CLOSE_SESSION = -11;
+    public static final int CLOSE_SESSION = -11;
 
     /** Of a part of a transaction that has failed, and of the end of the parts. */
     static final int ERROR = -1;
