@@ -190,7 +190,7 @@ public final class Server implements ZnodeListener {
     }
 
     private void flush(Connection connection) {
-        if (connection.output.size() > 0) {
+        if (connection.output.size() > 0 && sessions.mayBeTold(connection)) {
             ByteBuffer bytes = connection.output.peek();
             connection.link.write(bytes);
             connection.output.skip(bytes.position());

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens, renews and closes the sessions of a server's connections, which are leases of the store.
  *
- * <p>A client relies on its session for two thirds of the time-out after each answer. So requests
- * are answered only within a third of the time-out after a renewal that a majority has confirmed.
+ * <p>A client relies on its session for two thirds of the time-out after each answer or event. So
+ * these are sent only within a third of the time-out after a renewal that a majority has confirmed.
  */
 final class Sessions {
 
@@ -166,12 +166,25 @@ final class Sessions {
 
     /** Returns whether the client may get an answer now. If not, it gets a turn when it may. */
     boolean isRenewed(Connection connection) {
-        // A little less than a third, for clocks that drift.
-        boolean isRenewed = effects.nowNanos() - connection.renewedNanos < connection.timeoutNanos() / 10 * 3;
+        boolean isRenewed = isFresh(connection);
         if (!isRenewed) {
             want(connection);
         }
         return isRenewed;
+    }
+
+    private boolean isFresh(Connection connection) {
+        // A little less than a third, for clocks that drift.
+        return effects.nowNanos() - connection.renewedNanos < connection.timeoutNanos() / 10 * 3;
+    }
+
+    /**
+     * The same for what waits to be sent, such as events. A client pings after a third of its
+     * time-out. One that is overdue has to be heard first, or events would keep its session alive.
+     */
+    boolean mayBeTold(Connection connection) {
+        boolean isOverdue = effects.nowNanos() - connection.heardNanos > connection.timeoutNanos() / 5 * 2;
+        return connection.stage != Stage.OPEN || (isOverdue ? isFresh(connection) : isRenewed(connection));
     }
 
     /** Renews the session of a client that was heard, early enough that a busy one never waits. */

@@ -160,7 +160,7 @@ final class Watches {
     }
 
     void send(Connection connection, Change change, String path, long zxid) {
-        if (connection.stage != Stage.OPEN) {
+        if (connection.stage != Stage.OPEN && connection.stage != Stage.ENDING) {
             return;
         }
         int type = switch (change) {

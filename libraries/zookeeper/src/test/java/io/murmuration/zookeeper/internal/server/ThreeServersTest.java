@@ -91,6 +91,31 @@ class ThreeServersTest {
     }
 
     @Test
+    void anEventWaitsForARenewalSinceItsClientReliesOnItsSessionAfterIt() {
+        ann.ask(Types.ADD_WATCH, out -> out.text("/").i4(1));
+        cluster.time().advance(Duration.ofMillis(3_200));
+        followers.get(1).connect().create("/a", TestClient.PERSISTENT);
+        cluster.time().advance(Duration.ofSeconds(5));
+        followers.get(1).connect().create("/b", TestClient.PERSISTENT);
+        cluster.time().advance(Duration.ofMillis(500));
+        assertThat(ann.events()).containsExactly("created /a");
+
+        ann.ask(Types.PING, out -> {});
+
+        assertThat(ann.events()).containsExactly("created /a", "created /b");
+    }
+
+    @Test
+    void aSessionThatIsClosedIsToldOfItsOwnEphemeralZnodes() {
+        ann.create("/ann", TestClient.EPHEMERAL);
+        ann.ask(Types.EXISTS, TestClient.read("/ann", true));
+
+        ann.ask(Types.CLOSE_SESSION, out -> {});
+
+        assertThat(ann.arrived).endsWith("deleted /ann", "answer 3");
+    }
+
+    @Test
     void aClientThatHasSeenALaterZxidIsSentAway() {
         TestClient ahead = new TestClient(followers.get(0));
 
