@@ -8,6 +8,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,10 @@ final class FakeGroup {
     /** How often each command was executed. */
     final Map<Long, Integer> executed = new TreeMap<>();
 
+    /** The commands in the order of their execution. */
+    final List<Long> log = new ArrayList<>();
+
+    int overtaken;
     int redirects;
     int lost;
     int late;
@@ -130,6 +135,8 @@ final class FakeGroup {
             answer(at, new Response.NotLeader(request.id(), hint + 1L, hint < 0 ? "" : ENDPOINTS.get(hint)));
         } else if (chance(0.03)) {
             fail(at, request, Outcome.NOT_DONE, chance(0.5) ? Reason.OVERLOADED : Reason.UNAVAILABLE);
+        } else if (request instanceof Request.Command command && command.inOrder() && chance(0.01)) {
+            fail(at, request, Outcome.NOT_DONE, Reason.QUOTA);
         } else if (chance(0.05)) {
             late++;
             fail(at, request, Outcome.UNKNOWN, Reason.NOT_LEADER);
@@ -167,6 +174,11 @@ final class FakeGroup {
             execute(command);
             return done(command.id());
         }
+        if (command.inOrder() && sessions.overtakes(command.session(), command.sequence(), command.ackedBelow())) {
+            overtaken++;
+            return new Response.Failed(
+                    command.id(), Outcome.NOT_DONE, Reason.OVERLOADED, Response.Failed.OUT_OF_ORDER, 0);
+        }
         switch (sessions.begin(command.session(), command.sequence(), command.ackedBelow())) {
             case NEW -> {
                 execute(command);
@@ -189,6 +201,7 @@ final class FakeGroup {
 
     private void execute(Request.Command command) {
         executed.merge(ByteBuffer.wrap(command.command()).getLong(), 1, Integer::sum);
+        log.add(ByteBuffer.wrap(command.command()).getLong());
     }
 
     private static Response done(long id) {
