@@ -3,5 +3,6 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level %logger{20} %msg%n</pattern></encoder>
   </appender>
-  <root level="WARN"><appender-ref ref="console"/></root>
+  <!-- The simulations close thousands of connections, and break their nodes as often. -->
+  <root level="ERROR"><appender-ref ref="console"/></root>
 </configuration>

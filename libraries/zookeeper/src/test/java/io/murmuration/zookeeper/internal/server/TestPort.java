@@ -7,6 +7,7 @@ import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.Node;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /** A server at a node of a cluster in virtual time. After a restart the node needs a new one. */
 final class TestPort {
@@ -25,13 +26,18 @@ final class TestPort {
     }
 
     TestPort(Cluster cluster, Node node, ServerSettings settings) {
+        this(cluster, node, settings, UnaryOperator.identity());
+    }
+
+    /** @param between gets the node's effects, and returns those for the server */
+    TestPort(Cluster cluster, Node node, ServerSettings settings, UnaryOperator<Server.Effects> between) {
         this.cluster = cluster;
         this.node = node;
         LocalTree replica = LocalTree.get(node.system());
         thread = replica.thread();
         calls = new StoreCalls(node.coordination().kv().client(), thread, this::wake);
         long seed = node.name().hashCode() ^ cluster.time().nowNanos();
-        server = new Server(calls, replica, settings, 2181, new SplittableRandom(seed));
+        server = new Server(between.apply(calls), replica, settings, 2181, new SplittableRandom(seed));
         thread.execute(() -> {
             replica.listen(server, failure -> {
                 throw failure;
