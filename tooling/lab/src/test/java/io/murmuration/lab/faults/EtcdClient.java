@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,8 @@ import java.util.function.Consumer;
  */
 final class EtcdClient implements AutoCloseable {
 
+    static final String PYTHON = "/usr/bin/python3";
+
     private static final long PATIENCE_SECONDS = 60;
 
     private final BlockingQueue<List<String>> answers = new LinkedBlockingQueue<>();
@@ -45,6 +48,11 @@ final class EtcdClient implements AutoCloseable {
         Thread reader = new Thread(this::read, "etcd-client-" + process.pid());
         reader.setDaemon(true);
         reader.start();
+    }
+
+    static boolean hasPython(String module) throws IOException, InterruptedException {
+        return Files.exists(Path.of(PYTHON))
+                && new ProcessBuilder(PYTHON, "-c", "import " + module).start().waitFor() == 0;
     }
 
     private void read() {

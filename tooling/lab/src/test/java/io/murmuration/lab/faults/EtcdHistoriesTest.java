@@ -8,7 +8,6 @@ import io.murmuration.testkit.history.RevisionOrder;
 import io.murmuration.testkit.history.Verdict;
 import io.murmuration.testkit.history.WatchValidator;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +47,6 @@ class EtcdHistoriesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration BETWEEN_OPERATIONS = Duration.ofMillis(20);
     private static final Path PROGRAMS = Programs.top().resolve("tooling/lab/src/test/resources/etcd-clients");
-    private static final String PYTHON = "/usr/bin/python3";
     private static final String JETCD = System.getenv().getOrDefault("JETCD_CLASSPATH", "");
     private static final int CLIENTS = 5;
 
@@ -70,7 +68,7 @@ class EtcdHistoriesTest {
     @Test
     void operationsAreLinearizableAndWatchesCompleteUnderKillsAndPauses(TestReporter reporter) throws Exception {
         skipUnless(!JETCD.isEmpty(), "JETCD_CLASSPATH is not set, as by .ci/run etcd");
-        skipUnless(hasPython(), "no python3-etcd3");
+        skipUnless(EtcdClient.hasPython("etcd3"), "no python3-etcd3");
         try (EtcdNodes nodes = new EtcdNodes(3, folder)) {
             nodes.start();
             startClients(nodes.endpoints());
@@ -88,7 +86,7 @@ class EtcdHistoriesTest {
                 }));
             }
 
-            int faults = disturb(nodes);
+            int faults = nodes.disturb(Duration.ofSeconds(SECONDS), random, recorder::answered, context());
             over.set(true);
             for (Future<?> work : working) {
                 work.get();
@@ -101,11 +99,6 @@ class EtcdHistoriesTest {
         }
     }
 
-    private static boolean hasPython() throws IOException, InterruptedException {
-        return Files.exists(Path.of(PYTHON))
-                && new ProcessBuilder(PYTHON, "-c", "import etcd3").start().waitFor() == 0;
-    }
-
     private void startClients(List<String> endpoints) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String source = PROGRAMS.resolve("JetcdClient.java").toString();
@@ -115,7 +108,9 @@ class EtcdHistoriesTest {
             List<String> command = new ArrayList<>(
                     python
                             ? List.of(
-                                    PYTHON, "-B", PROGRAMS.resolve("client.py").toString())
+                                    EtcdClient.PYTHON,
+                                    "-B",
+                                    PROGRAMS.resolve("client.py").toString())
                             : List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", JETCD, source));
             List<String> order = new ArrayList<>(endpoints);
             Collections.rotate(order, number);
@@ -136,37 +131,12 @@ class EtcdHistoriesTest {
         }
     }
 
-    /** Kills and pauses nodes in turn, mostly the leader. Returns how many. */
-    private int disturb(EtcdNodes nodes) throws IOException, InterruptedException {
-        long end = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
-        int faults = 0;
-        do {
-            awaitAnswers(200);
-            int node = random.nextInt(3) == 0 ? random.nextInt(3) : nodes.leader();
-            if (faults++ % 2 == 0) {
-                nodes.process(node).pause();
-                awaitAnswers(random.nextInt(50, 300));
-                nodes.process(node).resume();
-            } else {
-                nodes.process(node).kill();
-                awaitAnswers(random.nextInt(50, 300));
-                nodes.start(node);
-            }
-            nodes.awaitAnswers(nodes.endpoints());
-        } while (faults < 2 || System.nanoTime() - end < 0);
-        awaitAnswers(200);
-        return faults;
-    }
-
-    private void awaitAnswers(int more) {
-        int goal = recorder.answered() + more;
-        Awaitility.await("clients get answers, with seed " + SEED + " and logs in " + folder)
-                .atMost(PATIENCE)
-                .until(() -> recorder.answered() >= goal);
+    private String context() {
+        return "seed " + SEED + ", logs in " + folder;
     }
 
     private void check() {
-        String context = "seed " + SEED + ", logs in " + folder;
+        String context = context();
         long newest = Awaitility.await("a last write")
                 .atMost(PATIENCE)
                 .until(() -> users.get(0).put(EtcdUser.PREFIX + "last"), Optional::isPresent)

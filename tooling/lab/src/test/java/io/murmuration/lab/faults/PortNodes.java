@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -68,6 +69,40 @@ abstract class PortNodes implements AutoCloseable {
 
     JavaProcess process(int node) {
         return nodes.get(node).process();
+    }
+
+    /**
+     * Kills and pauses nodes in turn, mostly the leader. Returns how many.
+     *
+     * @param answered counts the answers to clients, some of which each step waits for
+     */
+    int disturb(Duration time, SplittableRandom random, IntSupplier answered, String context)
+            throws IOException, InterruptedException {
+        long end = System.nanoTime() + time.toNanos();
+        int faults = 0;
+        do {
+            awaitMore(answered, 200, context);
+            int node = random.nextInt(3) == 0 ? random.nextInt(nodes.size()) : leader();
+            if (faults++ % 2 == 0) {
+                process(node).pause();
+                awaitMore(answered, random.nextInt(50, 300), context);
+                process(node).resume();
+            } else {
+                process(node).kill();
+                awaitMore(answered, random.nextInt(50, 300), context);
+                start(node);
+            }
+            awaitAll();
+        } while (faults < 2 || System.nanoTime() - end < 0);
+        awaitMore(answered, 200, context);
+        return faults;
+    }
+
+    private static void awaitMore(IntSupplier answered, int more, String context) {
+        int goal = answered.getAsInt() + more;
+        Awaitility.await("clients get answers, with " + context)
+                .atMost(PATIENCE)
+                .until(() -> answered.getAsInt() >= goal);
     }
 
     long pid(int node) throws IOException {
