@@ -1,6 +1,5 @@
 package io.murmuration.membership;
 
-import akka.actor.ActorRef;
 import akka.actor.Identify;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.membership.member.Attributes;
@@ -55,7 +54,9 @@ final class RestartedPeers implements MembershipListener {
             processes.remove(processes.keySet().iterator().next());
         }
         if (before != null && !before.equals(member.id())) {
-            system.classicSystem().actorSelection(address + "/system").tell(new Identify(0), ActorRef.noSender());
+            system.classicSystem()
+                    .actorSelection(address + "/system")
+                    .tell(new Identify(0), system.classicSystem().deadLetters());
         }
     }
 }
