@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The port of one process is the source of an import into another, which has keys. */
-@Tag("turn-1")
+@Tag("turn-4")
 @Tag("faults")
 class ZooKeeperImportTest {
 
