@@ -5,6 +5,8 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import akka.annotation.InternalApi;
+import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.internal.node.LocalTree;
@@ -55,6 +57,12 @@ public final class ZooKeeperPort implements Extension {
      */
     public static ZooKeeperPort get(ActorSystem<?> system) {
         return Id.INSTANCE.apply(system);
+    }
+
+    /** Throws what {@link #get} would throw for this configuration. */
+    @InternalApi
+    public static void check(Config application) {
+        ZooKeeperSettings.from(application);
     }
 
     /**

@@ -29,14 +29,19 @@ public record AccessList(List<Entry> entries) {
 
     /** Returns whether a client that has shown these identities has one of these rights. */
     public boolean allows(int rights, List<Identity> shown) {
+        return (rightsOf(shown) & rights) != 0;
+    }
+
+    /** Returns the sum of the rights that a client has. */
+    int rightsOf(List<Identity> shown) {
+        int rights = shown.contains(Identity.SUPER) ? -1 : 0;
         for (Entry entry : entries) {
             Identity meant = entry.identity;
-            if ((entry.rights & rights) != 0
-                    && (meant.equals(Identity.ANYONE) || shown.stream().anyMatch(meant::includes))) {
-                return true;
+            if ((entry.rights & ~rights) != 0 && (meant.equals(Identity.ANYONE) || meant.includesOneOf(shown))) {
+                rights |= entry.rights;
             }
         }
-        return shown.contains(Identity.SUPER);
+        return rights;
     }
 
     /** Throws {@link ZnodeError#NO_AUTH} unless it {@link #allows} this. */

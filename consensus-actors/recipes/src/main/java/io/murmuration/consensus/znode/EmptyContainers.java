@@ -28,12 +28,14 @@ final class EmptyContainers {
     /** @param pzxid of the container when its last child went */
     private record Due(long nanos, String path, long pzxid) {}
 
+    final DeletedContainers deleted;
     private final KeyStore keys;
     private final TreeSet<Due> due =
             new TreeSet<>(Comparator.comparingLong(Due::nanos).thenComparing(Due::path));
 
     EmptyContainers(KeyStore keys) {
         this.keys = keys;
+        deleted = new DeletedContainers(keys);
         for (KeyValue entry : keys.all(ZnodeKeys.ALL_EMPTY)) {
             Input in = new Input(ByteBuffer.wrap(entry.value().toArray()));
             due.add(new Due(in.i8(), ZnodeKeys.pathOfEmpty(entry.key()), in.i8()));
@@ -41,6 +43,10 @@ final class EmptyContainers {
     }
 
     long dueNanos() {
+        return Math.min(nextLookNanos(), deleted.dueNanos());
+    }
+
+    private long nextLookNanos() {
         return due.isEmpty() ? Long.MAX_VALUE : due.first().nanos;
     }
 
@@ -72,13 +78,16 @@ final class EmptyContainers {
     /** Deletes the containers that are due in a draft, and notes those that it leaves empty. */
     void elapsed(ZnodeDraft draft, long nowNanos) {
         Set<String> looked = new LinkedHashSet<>();
-        while (looked.size() < DUE_AT_ONCE && dueNanos() <= nowNanos) {
+        while (looked.size() < DUE_AT_ONCE && nextLookNanos() <= nowNanos) {
             Due first = due.first();
             due.remove(first);
             looked.add(first.path);
             Znode znode = draft.find(first.path);
             if (znode != null && znode.isLeftEmpty() && znode.children().pzxid() == first.pzxid) {
                 draft.delete(first.path);
+                if (znode.dataLength() == 0) {
+                    deleted.add(first.path, znode.acl(), nowNanos);
+                }
             }
         }
         for (String path : looked) {
@@ -90,5 +99,6 @@ final class EmptyContainers {
             }
         }
         lookAfter(nowNanos, draft);
+        deleted.elapsed(nowNanos);
     }
 }

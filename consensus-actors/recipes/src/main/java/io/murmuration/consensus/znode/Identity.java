@@ -3,6 +3,7 @@ package io.murmuration.consensus.znode;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Output;
+import java.util.List;
 
 /** Who a client has shown to be, or whom an entry of an access list means. */
 public record Identity(String scheme, String id) {
@@ -31,14 +32,16 @@ public record Identity(String scheme, String id) {
                 };
     }
 
-    /** Returns whether this id of an access list means a client that has shown {@code shown}. */
-    boolean includes(Identity shown) {
-        if (!scheme.equals(IP) || !shown.scheme.equals(IP)) {
-            return equals(shown);
+    /** Returns whether this id of an access list means a client that has shown these. */
+    boolean includesOneOf(List<Identity> shown) {
+        IpRange range = scheme.equals(IP) ? IpRange.of(id) : null;
+        for (Identity each : shown) {
+            IpRange address = range != null && each.scheme.equals(IP) ? IpRange.of(each.id) : null;
+            if (equals(each) || (range != null && address != null && range.contains(address))) {
+                return true;
+            }
         }
-        IpRange range = IpRange.of(id);
-        IpRange address = IpRange.of(shown.id);
-        return range != null && address != null && range.contains(address);
+        return false;
     }
 
     void write(Output out) {

@@ -8,6 +8,7 @@ import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.StoreFormat;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The bytes of a {@link ZnodeRequest} in the log. */
@@ -23,6 +24,11 @@ public final class ZnodeCodec {
     private static final int ATTACH = 1;
     private static final int WRITE = 2;
     private static final int IMPORT = 3;
+    private static final int WRITE_WITHOUT_ROOM = 4;
+
+    /** Where the kind of a request stands: behind number, version, session and connection. */
+    private static final int KIND_AT = 2 + 2 * Long.BYTES;
+
     private static final int CREATE = 1;
     private static final int DELETE = 2;
     private static final int SET_DATA = 3;
@@ -60,6 +66,17 @@ public final class ZnodeCodec {
                 }
             }
         });
+    }
+
+    /**
+     * Returns the command of a write for a store that has no room for it. It changes nothing, and
+     * ends with the error that it would have anyway, or else with {@link ZnodeError#QUOTA_EXCEEDED}
+     * behind its last operation.
+     */
+    public static byte[] withoutRoom(byte[] write) {
+        byte[] copy = write.clone();
+        copy[KIND_AT] = WRITE_WITHOUT_ROOM;
+        return copy;
     }
 
     private static void write(ZnodeOp op, Output out) {
@@ -134,12 +151,12 @@ public final class ZnodeCodec {
         int kind = in.u1();
         ZnodeRequest request = switch (kind) {
             case ATTACH -> new ZnodeRequest.Attach(session, connection, in.flag(), in.bytes(HASH_BYTES));
-            case WRITE ->
+            case WRITE, WRITE_WITHOUT_ROOM ->
                 new ZnodeRequest.Write(
                         session,
                         connection,
                         in.list(in.count(MAX_IDENTITIES, "identities"), Identity::read),
-                        in.list(in.count(Limits.DELETIONS * 2, "operations"), ZnodeCodec::op));
+                        ops(in, kind == WRITE));
             case IMPORT -> {
                 Input.check(connection != 0, "an import has the number 0");
                 yield new ZnodeRequest.Import(connection, step(in));
@@ -148,6 +165,14 @@ public final class ZnodeCodec {
         };
         in.end();
         return request;
+    }
+
+    private static List<ZnodeOp> ops(Input in, boolean hasRoom) {
+        List<ZnodeOp> ops = in.list(in.count(Limits.DELETIONS * 2, "operations"), ZnodeCodec::op);
+        return hasRoom
+                ? ops
+                : Stream.concat(ops.stream(), Stream.of(new ZnodeOp.Invalid(ZnodeError.QUOTA_EXCEEDED)))
+                        .toList();
     }
 
     private static ZnodeOp op(Input in) {

@@ -9,6 +9,9 @@ import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.Reserve;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /** Applies a {@link ZnodeRequest}. */
 public final class ZnodeCommand implements StoreCommand {
@@ -44,14 +47,19 @@ public final class ZnodeCommand implements StoreCommand {
             return isNew ? Growth.of(Growth.ofKey(NAME_BYTES, NAME_BYTES, true), Reserve.TREE_SESSIONS) : Growth.NONE;
         }
         long bytes = 0;
-        boolean isLeased = true;
+        Reserve reserve = Reserve.LEASED_KEYS;
+        Map<String, Integer> lengths = new LinkedHashMap<>();
         for (ZnodeOp op : write.ops()) {
+            if (op instanceof ZnodeOp.Invalid) {
+                return Growth.NONE;
+            }
             // An earlier part may delete what a later one replaces, but then it frees as much.
-            long more = growth(op, overfull);
+            long more = growth(op, path -> overfull ? 0 : lengths.computeIfAbsent(path, this::storedLength));
             bytes += more;
-            isLeased &= more == 0 || isSmallAndEphemeral(op);
+            Reserve own = more == 0 ? Reserve.LEASED_KEYS : reserveOf(op);
+            reserve = reserve == Reserve.NONE || own == Reserve.LEASED_KEYS ? reserve : own;
         }
-        return Growth.of(bytes, isLeased ? Reserve.LEASED_KEYS : Reserve.NONE);
+        return Growth.of(bytes, reserve);
     }
 
     /** The other steps set a few small keys, and must be able to empty a full store. */
@@ -63,25 +71,32 @@ public final class ZnodeCommand implements StoreCommand {
                 : Growth.NONE;
     }
 
-    private long growth(ZnodeOp op, boolean overfull) {
+    private int storedLength(String path) {
+        Znode znode = table.stored(path);
+        return znode == null ? 0 : znode.dataLength();
+    }
+
+    private static long growth(ZnodeOp op, ToIntFunction<String> storedLength) {
         if (op instanceof ZnodeOp.Create create) {
             long key = NAME_BYTES + (long) Bytes.of(create.path()).size();
             boolean bound = create.kind() == ZnodeOp.Kind.EPHEMERAL;
             return Growth.ofKey(key, Znode.FIXED_BYTES + create.acl().sizeBytes(), bound)
                     + Growth.ofKey(key, Math.max(0, Znode.lengthOf(create.data())), bound);
         } else if (op instanceof ZnodeOp.SetData set) {
-            Znode before = overfull ? null : table.stored(set.path());
-            return Math.max(0, Znode.lengthOf(set.data()) - (before == null ? 0 : before.dataLength()));
+            return Math.max(0, Znode.lengthOf(set.data()) - storedLength.applyAsInt(set.path()));
         }
         return op instanceof ZnodeOp.SetAcl set ? set.acl().sizeBytes() : 0;
     }
 
-    /** Locks and elections go on in a full store. */
-    private static boolean isSmallAndEphemeral(ZnodeOp op) {
-        return op instanceof ZnodeOp.Create create
-                && create.kind() == ZnodeOp.Kind.EPHEMERAL
+    /** Locks and elections go on in a full store. Their containers have no room of their own. */
+    private static Reserve reserveOf(ZnodeOp op) {
+        if (op instanceof ZnodeOp.Create create
+                && create.kind() != ZnodeOp.Kind.PERSISTENT
                 && Znode.lengthOf(create.data()) <= Reserve.LEASED_VALUE_BYTES
-                && Znode.FIXED_BYTES + create.acl().sizeBytes() <= Reserve.LEASED_VALUE_BYTES;
+                && Znode.FIXED_BYTES + create.acl().sizeBytes() <= Reserve.LEASED_VALUE_BYTES) {
+            return create.kind() == ZnodeOp.Kind.EPHEMERAL ? Reserve.LEASED_KEYS : Reserve.WORK;
+        }
+        return Reserve.NONE;
     }
 
     @Override

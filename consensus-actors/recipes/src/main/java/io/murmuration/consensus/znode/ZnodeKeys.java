@@ -11,6 +11,7 @@ import io.murmuration.consensus.api.KeyRange;
  *   /_zookeeper/data/app/config      the data of /app/config
  *   /_zookeeper/nodes/app//config    its other fields: see {@link Znode}
  *   /_zookeeper/empty/app            when the container /app is looked at
+ *   /_zookeeper/deleted/app          the access list of that container, for a while after its end
  *   /_zookeeper/sessions/1a2b        the connection of a session, and the hash of its password
  *   /_zookeeper/import               the number of an import, until it has finished
  *   /_zookeeper/zxid-offset          by how much zxids exceed revisions, after an import
@@ -25,6 +26,7 @@ public final class ZnodeKeys {
     private static final String DATA = TOP + "data";
     private static final String NODES = TOP + "nodes";
     private static final String EMPTY = TOP + "empty";
+    private static final String DELETED = TOP + "deleted";
     private static final String SESSIONS = TOP + "sessions/";
     private static final Bytes DATA_BYTES = Bytes.of(DATA);
     private static final Bytes SESSIONS_BYTES = Bytes.of(SESSIONS);
@@ -37,6 +39,7 @@ public final class ZnodeKeys {
     static final KeyRange ALL_DATA = KeyRange.prefix(DATA_BYTES);
     static final KeyRange ALL_NODES = KeyRange.prefix(Bytes.of(NODES));
     static final KeyRange ALL_EMPTY = KeyRange.prefix(Bytes.of(EMPTY));
+    static final KeyRange ALL_DELETED = KeyRange.prefix(Bytes.of(DELETED));
     static final KeyRange ALL_SESSIONS = KeyRange.prefix(SESSIONS_BYTES);
 
     private ZnodeKeys() {}
@@ -92,7 +95,15 @@ public final class ZnodeKeys {
     }
 
     /** Returns the key that a session of ZooKeeper has as long as it lives. */
-    public static Bytes session(long session) {
+    public static Bytes deleted(String path) {
+        return Bytes.of(DELETED + path);
+    }
+
+    static String pathOfDeleted(Bytes key) {
+        return key.utf8().substring(DELETED.length());
+    }
+
+    static Bytes session(long session) {
         return Bytes.of(SESSIONS + Long.toHexString(session));
     }
 }

@@ -111,7 +111,8 @@ public final class ZnodeTable {
         ZnodeError error = null;
         try {
             checkConnection(request);
-            ZnodeWrite write = new ZnodeWrite(draft, at.wallMillis(), request, countEphemerals(request.session()));
+            ZnodeWrite write = new ZnodeWrite(
+                    draft, at.wallMillis(), request, countEphemerals(request.session()), containers.deleted);
             for (ZnodeOp op : request.ops()) {
                 results.add(write.apply(op));
             }

@@ -1,7 +1,11 @@
 package io.murmuration.consensus.znode;
 
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.znode.ZnodeListener.Result;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Checks the operations of one request, and makes their changes in a draft. The checks are in
@@ -14,11 +18,17 @@ final class ZnodeWrite {
     private final ZnodeDraft draft;
     private final long millis;
     private final long session;
+    private final DeletedContainers deleted;
     private final List<Identity> shown;
+
+    /** By the paths of znodes: a long access list is gone through once. */
+    private final Map<String, Integer> rights = new LinkedHashMap<>();
+
     private int ephemerals;
 
     /** @param ephemerals how many the session has */
-    ZnodeWrite(ZnodeDraft draft, long millis, ZnodeRequest.Write request, int ephemerals) {
+    ZnodeWrite(ZnodeDraft draft, long millis, ZnodeRequest.Write request, int ephemerals, DeletedContainers deleted) {
+        this.deleted = deleted;
         this.draft = draft;
         this.millis = millis;
         session = request.session();
@@ -43,6 +53,7 @@ final class ZnodeWrite {
             next(before.aversion(), set.version());
             Znode after = before.with(set.acl());
             draft.put(set.path(), after);
+            rights.remove(set.path());
             return new Result(set.path(), after);
         } else if (op instanceof ZnodeOp.Check check) {
             Znode znode = existing(check.path(), AccessList.READ);
@@ -55,8 +66,11 @@ final class ZnodeWrite {
     private Result create(ZnodeOp.Create create) {
         check(ZnodePaths.hasParent(create.path()), ZnodeError.BAD_ARGUMENTS);
 
-        Znode parent = draft.get(ZnodePaths.parentOf(create.path()));
-        parent.acl().check(AccessList.CREATE, shown);
+        String above = ZnodePaths.parentOf(create.path());
+        if (create.kind() == ZnodeOp.Kind.CONTAINER) {
+            bringBack(above);
+        }
+        Znode parent = allowed(above, AccessList.CREATE);
         String path =
                 create.isSequential() ? create.path() + digits(parent.children().created()) : create.path();
         check(ZnodePaths.isValid(path) && !ZnodePaths.isTooLong(path), ZnodeError.BAD_ARGUMENTS);
@@ -67,7 +81,22 @@ final class ZnodeWrite {
         }
         Znode znode = Znode.created(draft.zxid(), millis, create, session);
         draft.create(path, znode, create.data());
+        rights.remove(path);
         return new Result(path, znode);
+    }
+
+    /** Creates a container again that has just gone, with those above it, if it is missing. */
+    private void bringBack(String path) {
+        ArrayDeque<ZnodeOp.Create> missing = new ArrayDeque<>();
+        for (String each = path; draft.find(each) == null; each = ZnodePaths.parentOf(each)) {
+            AccessList acl = deleted.find(each);
+            if (acl == null) {
+                return;
+            }
+            missing.push(new ZnodeOp.Create(each, Bytes.EMPTY, acl, ZnodeOp.Kind.CONTAINER, false));
+        }
+        // The client needs the rights that it would need to create them itself.
+        missing.forEach(this::create);
     }
 
     /** As in ZooKeeper, the number becomes negative after 2^31 children. */
@@ -80,7 +109,7 @@ final class ZnodeWrite {
     private Result delete(ZnodeOp.Delete delete) {
         String path = delete.path();
         check(ZnodePaths.hasParent(path) && !ZnodePaths.FIXED.contains(path), ZnodeError.BAD_ARGUMENTS);
-        draft.get(ZnodePaths.parentOf(path)).acl().check(AccessList.DELETE, shown);
+        allowed(ZnodePaths.parentOf(path), AccessList.DELETE);
         Znode znode = draft.get(path);
         next(znode.data().version(), delete.version());
         check(znode.children().count() == 0, ZnodeError.NOT_EMPTY);
@@ -90,8 +119,12 @@ final class ZnodeWrite {
 
     private Znode existing(String path, int right) {
         check(ZnodePaths.isValid(path), ZnodeError.BAD_ARGUMENTS);
+        return allowed(path, right);
+    }
+
+    private Znode allowed(String path, int right) {
         Znode znode = draft.get(path);
-        znode.acl().check(right, shown);
+        check((rights.computeIfAbsent(path, first -> znode.acl().rightsOf(shown)) & right) != 0, ZnodeError.NO_AUTH);
         return znode;
     }
 

@@ -754,6 +754,11 @@ public final class GroupReplica {
         return diskFull ? "its disk is full" : quorum.isKept() ? "" : "it reaches no majority of the voters";
     }
 
+    /** Returns how old the applied state is at most; {@link Long#MAX_VALUE} if that is unknown. */
+    public long ageNanos() {
+        return context.ageNanos();
+    }
+
     /** Returns the status of the group as seen by this replica. */
     public GroupStatus status() {
         return StatusReport.of(context, quorum.isKept());

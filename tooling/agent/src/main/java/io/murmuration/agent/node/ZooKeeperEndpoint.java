@@ -31,7 +31,7 @@ final class ZooKeeperEndpoint {
     }
 
     /**
-     * Refuses the port on a node that can have no replica.
+     * Refuses the port on a node that can have no replica, or with invalid settings.
      *
      * @param byOption whether the command line asks for it
      */
@@ -46,6 +46,8 @@ final class ZooKeeperEndpoint {
         } else if (!ConsensusOptions.isEnabled(config)) {
             throw new IllegalArgumentException(needs + ": add " + options);
         }
+        // An extension that refuses its settings would have Akka print a stack trace.
+        ZooKeeperPort.check(config);
     }
 
     /**

@@ -90,6 +90,36 @@ class InOrderTest {
     }
 
     @Test
+    void theTimeInWhichACallWaitsForOthersCountsTowardsItsDeadline() {
+        Kv ordered = kv.inOrder().within(Duration.ofSeconds(1));
+        cluster.faults().isolate(cluster.leader());
+        cluster.faults().isolate(cluster.follower());
+        for (int i = 0; i < 10; i++) {
+            ordered.get("a");
+        }
+        CompletionStage<Long> put = ordered.put("a", "");
+
+        cluster.time().advance(Duration.ofMillis(1_100));
+
+        assertThat(put).isCompletedExceptionally();
+    }
+
+    @Test
+    void tooManyCallsFailNoneBeforeThem() {
+        Kv ordered = kv.inOrder();
+        ordered.get("a");
+        CompletionStage<Long> early = ordered.put("a", "");
+        for (int i = 0; i < 65_536; i++) {
+            ordered.get("a");
+        }
+        CompletionStage<Long> late = ordered.put("b", "");
+
+        assertThat(cluster.await(early)).isPositive();
+        assertThatThrownBy(() -> cluster.await(late)).hasMessageContaining("calls have waited in this order");
+        assertThatThrownBy(() -> cluster.await(ordered.put("c", ""))).hasMessageContaining("calls have waited");
+    }
+
+    @Test
     void aWriteWithALongerDeadlineFailsWithTheOneBeforeIt() {
         Kv ordered = kv.inOrder();
         cluster.await(ordered.put("begin", ""));

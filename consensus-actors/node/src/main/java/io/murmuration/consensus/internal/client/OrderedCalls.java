@@ -29,9 +29,11 @@ public final class OrderedCalls {
     private final ArrayDeque<Sent> sent = new ArrayDeque<>();
     private boolean proceeding;
 
+    /** Whether a write was refused because too many calls wait. All later ones are, too. */
+    private boolean hasOverflowed;
+
     CompletionStage<Response> write(GroupClient client, Supplier<byte[]> encode) {
-        ClientActor.Ask ask = ask(encode);
-        return add(client, true, () -> client.ask(ask));
+        return add(client, true, ask(encode));
     }
 
     /** A command that cannot be encoded fails in its turn, and so do the writes behind it. */
@@ -48,22 +50,34 @@ public final class OrderedCalls {
     }
 
     CompletionStage<Response> read(GroupClient client, ClientActor.Ask ask) {
-        return add(client, false, () -> client.ask(ask));
+        return add(client, false, ask);
     }
 
-    private CompletionStage<Response> add(
-            GroupClient client, boolean writes, Supplier<CompletionStage<Response>> send) {
+    private CompletionStage<Response> add(GroupClient client, boolean writes, ClientActor.Ask ask) {
+        long deadlineNanos = client.timing().nowNanos() + client.deadline().toNanos();
+        ClientActor.Ask inTime = (core, fromNow, now) -> {
+            if (deadlineNanos - now > 0) {
+                return ask.on(core, deadlineNanos, now);
+            }
+            CoordinationException late = CoordinationException.refused(
+                    Reason.DEADLINE, "the deadline passed while the call waited for earlier ones in its order");
+            if (writes) {
+                order.failed(late);
+            }
+            throw late;
+        };
         CompletableFuture<Response> answer = new ClientFuture<>();
         client.client().accept(new ClientActor.Run(() -> {
-            if (waiting.size() < MAX_WAITING) {
-                waiting.add(new Waiting(writes, send, answer));
+            if (waiting.size() < MAX_WAITING && !(writes && hasOverflowed)) {
+                waiting.add(new Waiting(writes, () -> client.ask(inTime), answer));
                 proceed();
-                return;
+            } else {
+                hasOverflowed |= writes;
+                answer.completeExceptionally(CoordinationException.refused(
+                        Reason.OVERLOADED,
+                        "more than " + MAX_WAITING + " calls have waited in this order: wait for some, and write with"
+                                + " a new one"));
             }
-            CoordinationException full = CoordinationException.refused(
-                    Reason.OVERLOADED, MAX_WAITING + " calls wait in this order: wait for some before the next");
-            order.failed(full);
-            answer.completeExceptionally(full);
         }));
         return answer;
     }

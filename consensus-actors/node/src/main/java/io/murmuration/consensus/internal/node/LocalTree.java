@@ -29,6 +29,9 @@ public final class LocalTree implements Extension {
 
     private static final Id ID = new Id();
 
+    /** A replica that follows the log is confirmed several times a second. */
+    private static final long MAX_AGE_NANOS = 3_000_000_000L;
+
     private final Executor thread;
     private ZnodeListener listener = ZnodeListener.NONE;
     private @Nullable Store store;
@@ -145,8 +148,11 @@ public final class LocalTree implements Extension {
             return "it knows no leader";
         } else if (status.replicas().stream().noneMatch(each -> each.address().replica() == status.replica())) {
             return "its replica has not joined the cluster yet";
+
         } else if (tree().isImporting()) {
             return "an import of the tree has not finished: wait for `murmuration zookeeper import`, or run it again";
+        } else if (Objects.requireNonNull(replica).ageNanos() > MAX_AGE_NANOS) {
+            return "its replica has not caught up with the leader yet";
         }
         return status.level() < FeatureLevel.TREE
                 ? "the cluster is at feature level " + status.level() + ", and ZooKeeper's protocol needs "

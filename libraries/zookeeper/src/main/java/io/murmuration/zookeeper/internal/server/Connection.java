@@ -2,12 +2,14 @@ package io.murmuration.zookeeper.internal.server;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.client.Order;
+import io.murmuration.consensus.znode.AccessList;
 import io.murmuration.consensus.znode.Identity;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** What a server knows about one connection. */
 public final class Connection {
@@ -52,6 +54,9 @@ public final class Connection {
 
     long writeBytes;
 
+    /** The heap that the passwords take that it has shown. */
+    long identityBytes;
+
     long session;
     Bytes password = Bytes.EMPTY;
     int timeoutMillis;
@@ -82,6 +87,10 @@ public final class Connection {
     /** The number of the last change that it was told of: several watches give one event. */
     long lastChange;
 
+    private @Nullable AccessList lastList;
+    private List<Identity> lastShown = List.of();
+    private boolean mayReadLast;
+
     long received;
     long answered;
 
@@ -105,7 +114,27 @@ public final class Connection {
         return sent.size() + unsent.size();
     }
 
+    void dropEmptyBuffers() {
+        if (input.size() == 0) {
+            input.clear();
+        }
+        if (output.size() == 0) {
+            output.clear();
+        }
+    }
+
+    /** Returns whether it may read a znode. The answer for a long list is worked out once. */
+    @SuppressWarnings("ReferenceEquality") // the events of a transaction share their lists
+    boolean mayRead(AccessList acl) {
+        if (acl != lastList || shown != lastShown) {
+            mayReadLast = acl.allows(AccessList.READ, shown);
+            lastList = acl;
+            lastShown = shown;
+        }
+        return mayReadLast;
+    }
+
     long heapBytes() {
-        return writeBytes + input.heapBytes() + output.heapBytes();
+        return identityBytes + writeBytes + input.heapBytes() + output.heapBytes();
     }
 }

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,9 @@ final class Connections {
      * of half the limit or more does not count: what the tree has accepted can be read.
      */
     void fit() {
+        if (heapBytes - sparedBytes() > maxBytes) {
+            all().forEach(Connection::dropEmptyBuffers);
+        }
         while (heapBytes - sparedBytes() > maxBytes) {
             Connection largest = all().stream()
                     .max(Comparator.comparingLong(each -> each.heapBytes() - (each == spared ? sparedBytes() : 0)))
@@ -119,7 +123,9 @@ final class Connections {
         connection.stage = Stage.CLOSED;
         connection.input.clear();
         connection.output.clear();
-        heapBytes -= connection.writeBytes;
+        heapBytes -= connection.writeBytes + connection.identityBytes;
+        connection.identityBytes = 0;
+        connection.shown = List.of();
         connection.writeBytes = 0;
         wake(connection);
         closed.merge(why, 1L, Long::sum);

@@ -24,6 +24,9 @@ final class Reads {
 
     private static final long MULTI_EFFORT = 2_000_000;
 
+    /** Of reading and checking one entry of an access list. */
+    private static final long ENTRY_EFFORT = 12;
+
     /** The zxid of an event that a client has missed. */
     private static final long UNKNOWN_ZXID = -1;
 
@@ -35,14 +38,25 @@ final class Reads {
     private record Names(String path, long czxid, Znode.Children children, Bytes encoded) {}
 
     private final Watches watches;
-    private final LongSupplier effort;
+    private final LongSupplier storeEffort;
     private final long maxKeptBytes;
     private @Nullable Names kept;
+    private long listEffort;
 
-    Reads(Watches watches, LongSupplier effort, long maxKeptBytes) {
+    Reads(Watches watches, LongSupplier storeEffort, long maxKeptBytes) {
         this.watches = watches;
-        this.effort = effort;
+        this.storeEffort = storeEffort;
         this.maxKeptBytes = maxKeptBytes;
+    }
+
+    /** Returns a number that grows with the work of the store, and of checking access lists. */
+    long effort() {
+        return storeEffort.getAsLong() + listEffort;
+    }
+
+    private void allow(Znode znode, int rights, Connection connection) {
+        listEffort += ENTRY_EFFORT * znode.acl().entries().size();
+        znode.acl().check(rights, connection.shown);
     }
 
     /**
@@ -95,12 +109,12 @@ final class Reads {
         return path.isEmpty() ? ZnodePaths.ROOT : path;
     }
 
-    private static Znode readable(String path, int rights, Connection connection, ZnodeTable tree) {
+    private Znode readable(String path, int rights, Connection connection, ZnodeTable tree) {
         Znode znode = tree.find(orRoot(path));
         if (znode == null) {
             throw ZnodeError.NO_NODE.exception();
         }
-        znode.acl().check(rights, connection.shown);
+        allow(znode, rights, connection);
         return znode;
     }
 
@@ -108,7 +122,7 @@ final class Reads {
         check(path.indexOf(0) < 0, ZnodeError.BAD_ARGUMENTS);
         Znode znode = tree.find(orRoot(path));
         if (znode != null) {
-            znode.acl().check(AccessList.READ, connection.shown);
+            allow(znode, AccessList.READ, connection);
         }
         if (watch) {
             watches.add(connection, path, Watches.DATA);
@@ -178,14 +192,14 @@ final class Reads {
 
     private void multi(JuteReader in, Connection connection, ZnodeTable tree) {
         JuteWriter out = connection.out;
-        long begun = effort.getAsLong();
+        long begun = effort();
         for (Integer type = in.part(); type != null; type = in.part()) {
             check(type == Types.GET_DATA || type == Types.GET_CHILDREN, ZnodeError.MARSHALLING);
             String path = in.text();
             in.flag();
             int before = out.size();
             try {
-                check(before < MULTI_BYTES && effort.getAsLong() - begun < MULTI_EFFORT, ZnodeError.QUOTA_EXCEEDED);
+                check(before < MULTI_BYTES && effort() - begun < MULTI_EFFORT, ZnodeError.QUOTA_EXCEEDED);
                 out.part(type);
                 get(type, path, false, connection, tree);
             } catch (ZnodeError.Thrown failed) {

@@ -156,7 +156,7 @@ public final class Server implements ZnodeListener {
     }
 
     private long effort() {
-        return ownEffort + replica.effort();
+        return ownEffort + reads.effort();
     }
 
     private void serve(Connection connection, long until) {
@@ -352,9 +352,8 @@ public final class Server implements ZnodeListener {
             } else if (!isNew) {
                 sessions.tick(connection, now);
             }
-            if (silence > QUIET_NANOS && connection.input.size() == 0 && connection.output.size() == 0) {
-                connection.input.clear();
-                connection.output.clear();
+            if (silence > QUIET_NANOS) {
+                connection.dropEmptyBuffers();
             }
         }
         sessions.renew();

@@ -31,6 +31,9 @@ final class Sessions {
 
     private static final int PASSWORD_BYTES = 16;
 
+    /** The heap that an identity takes beside its text. */
+    private static final int IDENTITY_BYTES = 80;
+
     /** A renewal is tried for so long. Each connection has a time of its own to give up. */
     private static final Duration RENEWING = Duration.ofSeconds(5);
 
@@ -307,7 +310,12 @@ final class Sessions {
             shown.add(identity);
         }
         boolean fits = identity.isValid() && shown.size() <= ZnodeCodec.MAX_IDENTITIES;
-        connection.shown = fits ? List.copyOf(shown) : connection.shown;
+        if (fits && shown.size() > connection.shown.size()) {
+            connection.shown = List.copyOf(shown);
+            long bytes = IDENTITY_BYTES + 2L * id.length();
+            connection.identityBytes += bytes;
+            connections.grown(bytes);
+        }
         return fits;
     }
 }

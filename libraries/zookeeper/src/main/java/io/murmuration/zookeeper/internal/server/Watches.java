@@ -142,9 +142,7 @@ final class Watches {
             Map.Entry<Connection, Integer> watch = all.next();
             Connection connection = watch.getKey();
             int has = watch.getValue();
-            if ((has & kinds) != 0
-                    && connection.lastChange != changes
-                    && event.acl.allows(AccessList.READ, connection.shown)) {
+            if ((has & kinds) != 0 && connection.lastChange != changes && connection.mayRead(event.acl)) {
                 connection.lastChange = changes;
                 send(connection, event.change, event.path, event.zxid);
             }

@@ -40,7 +40,7 @@ record Words(
         } else if (word.equals("ruok")) {
             return "imok";
         } else if (word.equals("envi")) {
-            return "Environment:\nzookeeper.version=" + VERSION + "\n";
+            return "Environment:\nzookeeper.version=" + VERSION + "\njava.version=" + Runtime.version() + "\n";
         } else if (!figures.notServing().isEmpty()) {
             return word.equals("isro") ? "null" : "This ZooKeeper instance is not currently serving requests\n";
         }
@@ -125,7 +125,23 @@ record Words(
                 + "\nzk_ephemerals_count\t"
                 + sessions.stream().mapToLong(tree::countEphemerals).sum()
                 + "\nzk_global_sessions\t" + sessions.size()
-                + "\nzk_approximate_data_size\t" + replica.storedBytes() + "\n";
+                + "\nzk_approximate_data_size\t" + replica.storedBytes() + "\n" + followers();
+    }
+
+    /** Only a leader says this. Its learners are ZooKeeper's observers. */
+    private String followers() {
+        GroupStatus status = replica.status();
+        if (!mode().equals("leader")) {
+            return "";
+        }
+        List<GroupStatus.ReplicaStatus> others = status.replicas().stream()
+                .filter(each -> each.active() && each.address().replica() != status.replica())
+                .toList();
+        long synced = others.stream()
+                .filter(each -> each.role().equals("voter") && each.state().equals("replicate"))
+                .count();
+        return "zk_followers\t" + others.size() + "\nzk_learners\t" + others.size() + "\nzk_synced_followers\t" + synced
+                + "\nzk_pending_syncs\t0\n";
     }
 
     private String configuration() {

@@ -130,12 +130,14 @@ record WriteRequest(int xid, int type, List<Integer> parts, String path) {
         List<Result> results = outcome.results();
         out.begin(xid, outcome.zxid(), type == Types.MULTI ? null : error);
         if (type == Types.MULTI) {
+            // The lack of room is found behind the last part, and concerns all.
+            int failed = results.size() < parts.size() ? results.size() : 0;
             for (int i = 0; i < parts.size(); i++) {
                 if (error == null) {
                     body(parts.get(i), results.get(i), out.part(parts.get(i)));
                 } else {
                     int behind = ZnodeError.RUNTIME_INCONSISTENCY.code();
-                    out.failedPart(i < results.size() ? 0 : i == results.size() ? error.code() : behind);
+                    out.failedPart(i < failed ? 0 : i == failed ? error.code() : behind);
                 }
             }
             out.endOfParts();

@@ -129,8 +129,8 @@ final class Writes {
 
     /**
      * A write that a full store has refused was certainly not done, nor were those behind it. They
-     * are sent again, with an error in its place. After any other failure the client has to find
-     * out what was done, as after every lost connection.
+     * are sent again, the first only to find its error. After any other failure the client has to
+     * find out what was done, as after every lost connection.
      */
     private void failed(Connection connection, Write write, int attempt, CoordinationException why) {
         if (connection.stage == Stage.CLOSED || write.attempt != attempt || why.outcome() == Outcome.DONE) {
@@ -145,7 +145,7 @@ final class Writes {
             last.attempt++;
             connection.unsent.addFirst(last);
         }
-        write.command = command(connection, List.of(new ZnodeOp.Invalid(ZnodeError.QUOTA_EXCEEDED)));
+        write.command = ZnodeCodec.withoutRoom(write.command);
         connection.order = new Order();
         connection.isCareful = true;
         connections.wake(connection);

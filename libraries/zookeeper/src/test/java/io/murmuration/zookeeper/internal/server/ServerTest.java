@@ -144,6 +144,73 @@ class ServerTest {
     }
 
     @Test
+    void aContainerThatHasJustGoneComesBackForAContainerBelowIt() {
+        ann.create("/locks", TestClient.CONTAINER);
+        ann.create("/locks/a", TestClient.CONTAINER);
+        ann.delete(ann.create("/locks/a/n", TestClient.EPHEMERAL));
+        cluster.time().advance(Duration.ofSeconds(2));
+        assertThat(ann.ask(Types.CREATE, TestClient.creation("/locks/a/n", "", TestClient.EPHEMERAL))
+                        .error())
+                .isEqualTo(-101);
+
+        ann.create("/locks/a/leases", TestClient.CONTAINER);
+
+        assertThat(ann.stat("/locks").children()).isOne();
+        ann.delete("/locks/a/leases");
+        for (int i = 0; i < 5; i++) {
+            cluster.time().advance(Duration.ofSeconds(3));
+            ann.sync();
+        }
+        assertThat(ann.ask(Types.CREATE, TestClient.creation("/locks/a", "", TestClient.CONTAINER))
+                        .error())
+                .isEqualTo(-101);
+    }
+
+    @Test
+    void aFullStoreGivesTheUsualErrorsFirstAndTakesTheContainersOfALock() {
+        for (int size : new int[] {100_000, 2_000, 0}) {
+            int error = 0;
+            while (error == 0) {
+                error = ann.ask(Types.CREATE, TestClient.creation("/d", "x".repeat(size), TestClient.SEQUENTIAL))
+                        .error();
+            }
+            assertThat(error).isEqualTo(-125);
+        }
+
+        assertThat(ann.ask(Types.CREATE, TestClient.creation("/d0000000000", "x", 0))
+                        .error())
+                .isEqualTo(-110);
+        assertThat(ann.ask(Types.CREATE, TestClient.creation("/no/parent", "x", 0))
+                        .error())
+                .isEqualTo(-101);
+        JuteReader parts = ann.ask(Types.MULTI, out -> {
+                    TestClient.creation("/more", "x".repeat(2_000), 0).accept(out.part(Types.CREATE));
+                    out.endOfParts();
+                })
+                .body();
+        assertThat(List.of(parts.part(), parts.i4())).containsExactly(Types.ERROR, -125);
+        ann.create("/locks", TestClient.CONTAINER);
+        ann.create("/locks/n", TestClient.EPHEMERAL);
+    }
+
+    @Test
+    void buffersThatAreEmptyCloseNobodyAndPasswordsCount() {
+        ann.ask(Types.CREATE, TestClient.creation("/large", "x".repeat(100_000), TestClient.PERSISTENT));
+        for (int i = 0; i < 90; i++) {
+            assertThat(port.connect()
+                            .ask(Types.GET_DATA, TestClient.read("/large", false))
+                            .error())
+                    .isZero();
+        }
+        assertThat(port.server.figures().closed()).isEmpty();
+
+        cluster.time().advance(Duration.ofSeconds(2));
+        ann.ask(Types.AUTH, out -> out.i4(0).text("digest").text("x".repeat(900) + ":secret"));
+        cluster.time().advance(Duration.ofSeconds(2));
+        assertThat(port.server.figures().bufferBytes()).isBetween(900L, 2_000L);
+    }
+
+    @Test
     void aSilentSessionEndsAfterItsTimeOutAndNotBefore() {
         TestClient bob = port.connect();
         bob.create("/bob", TestClient.EPHEMERAL);

@@ -2,6 +2,7 @@ package io.murmuration.zookeeper.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import io.murmuration.testkit.cluster.Node;
@@ -113,6 +114,21 @@ class ThreeServersTest {
         ann.ask(Types.CLOSE_SESSION, out -> {});
 
         assertThat(ann.arrived).endsWith("deleted /ann", "answer 3");
+    }
+
+    @Test
+    void aRestartedNodeServesOnlyWhenItHasCaughtUp() {
+        Node late = followers.get(1).node;
+        cluster.faults().crash(late);
+        for (int i = 0; i < 30; i++) {
+            ann.ask(Types.CREATE, TestClient.creation("/n" + i, "x".repeat(500_000), 0));
+        }
+
+        cluster.faults().restart(late);
+        TestPort port = new TestPort(cluster, late);
+        cluster.await("it serves", () -> port.server.figures().notServing().isEmpty());
+
+        assertThat(LocalTree.get(late.system()).tree().find("/n29")).isNotNull();
     }
 
     @Test

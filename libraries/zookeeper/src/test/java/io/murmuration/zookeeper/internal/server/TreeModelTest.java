@@ -13,6 +13,7 @@ import io.murmuration.consensus.znode.ZnodeCodec;
 import io.murmuration.consensus.znode.ZnodeListener;
 import io.murmuration.consensus.znode.ZnodeListener.Change;
 import io.murmuration.consensus.znode.ZnodeOp;
+import io.murmuration.consensus.znode.ZnodePaths;
 import io.murmuration.consensus.znode.ZnodeRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ class TreeModelTest implements ZnodeListener {
     private final Map<Long, Long> millis = new HashMap<>(Map.of(0L, 0L));
 
     private SplittableRandom random;
+    private final List<String> deletedContainers = new ArrayList<>();
     private Store store = new Store(sessions::contains);
     private NaiveTree tree = NaiveTree.planted();
     private Outcome outcome;
@@ -134,7 +136,7 @@ class TreeModelTest implements ZnodeListener {
         Bytes data = random.nextInt(4) == 0 ? null : Bytes.of("x".repeat(random.nextInt(3)));
         int version = random.nextBoolean() ? -1 : random.nextInt(3);
         return switch (random.nextInt(12)) {
-            case 0, 1, 2 -> new ZnodeOp.Create(path, data, AccessList.OPEN, any(List.of(ZnodeOp.Kind.values())), false);
+            case 0, 1, 2 -> new ZnodeOp.Create(path, data, AccessList.OPEN, kind(path), false);
             case 3 -> new ZnodeOp.Create(path, data, AccessList.OPEN, ZnodeOp.Kind.EPHEMERAL, true);
             case 4, 5, 6 -> new ZnodeOp.Delete(path, version);
             case 7, 8 -> new ZnodeOp.SetData(path, data, version);
@@ -142,6 +144,13 @@ class TreeModelTest implements ZnodeListener {
                 new ZnodeOp.SetAcl(path, random.nextInt(4) == 0 ? NaiveTree.CLOSED : AccessList.OPEN, version);
             default -> new ZnodeOp.Check(path, version);
         };
+    }
+
+    /** The naive tree brings no deleted container back: {@link ServerTest} shows that. */
+    private ZnodeOp.Kind kind(String path) {
+        ZnodeOp.Kind kind = any(List.of(ZnodeOp.Kind.values()));
+        boolean bringsBack = kind == ZnodeOp.Kind.CONTAINER && deletedContainers.contains(ZnodePaths.parentOf(path));
+        return bringsBack ? ZnodeOp.Kind.PERSISTENT : kind;
     }
 
     private <T> T any(List<T> all) {
@@ -186,6 +195,7 @@ class TreeModelTest implements ZnodeListener {
                 .map(NaiveTree.Event::path)
                 .toList();
         assertThat(gone).allMatch(tree::isLeftEmpty);
+        deletedContainers.addAll(gone);
         become(tree.without(gone, store.revision()));
     }
 
@@ -193,6 +203,8 @@ class TreeModelTest implements ZnodeListener {
     private void waitForContainers() {
         IntStream.range(0, 40).forEach(each -> elapse());
         assertThat(tree.paths()).noneMatch(tree::isLeftEmpty);
+        IntStream.range(0, 110).forEach(each -> elapse());
         assertThat(store.dueNanos()).isEqualTo(Long.MAX_VALUE);
+        deletedContainers.clear();
     }
 }
