@@ -94,8 +94,7 @@ public final class ZnodeKeys {
         return key.utf8().substring(EMPTY.length());
     }
 
-    /** Returns the key that a session of ZooKeeper has as long as it lives. */
-    public static Bytes deleted(String path) {
+    static Bytes deleted(String path) {
         return Bytes.of(DELETED + path);
     }
 
@@ -103,7 +102,8 @@ public final class ZnodeKeys {
         return key.utf8().substring(DELETED.length());
     }
 
-    static Bytes session(long session) {
+    /** Returns the key that a session of ZooKeeper has as long as it lives. */
+    public static Bytes session(long session) {
         return Bytes.of(SESSIONS + Long.toHexString(session));
     }
 }
