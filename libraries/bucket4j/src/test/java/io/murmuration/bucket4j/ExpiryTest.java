@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MurmurationTest(nodes = 1)
+@Tag("slow")
 class ExpiryTest {
 
     private static final BucketConfiguration MINUTE = limit(10, Duration.ofMinutes(1));

@@ -67,12 +67,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the calls of docs/start/coming-from.md, and checks the differences that it names. */
 @MurmurationTest(nodes = 1)
 @Timeout(120)
+@Tag("slow")
 class ComingFromTest {
 
     private final Duration patience = Duration.ofSeconds(10);

@@ -11,12 +11,14 @@ import io.murmuration.lab.simulation.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Raft groups while all goes wrong that may. More seeds with {@code -Dmurmuration.seeds=20000}, or
  * with {@code murmuration simulate raft}.
  */
+@Tag("slow")
 class RaftSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new RaftSeeds();

@@ -201,7 +201,7 @@ final class LayerRules {
     }
 
     static ArchRule noCyclesOfInternals() {
-        return slices().matching(TOP + "*.internal.(*)..")
+        return slices().matching(TOP + "(*).internal.(*)..")
                 .should()
                 .beFreeOfCycles()
                 .because("references between internal packages go one way")
