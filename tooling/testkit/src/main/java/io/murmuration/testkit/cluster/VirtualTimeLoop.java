@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.TreeSet;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,12 @@ final class VirtualTimeLoop {
     private boolean closed;
     private long serial;
     private int writes;
+
+    /** The threads of the common pool whose work is taken to wait for virtual time. */
+    private int blockedInPool;
+
+    /** Until when, in real time, the cluster's time waits for the other threads of that pool. */
+    private @Nullable Long poolUntilNanos;
     /** Blocking work in progress, the oldest first. */
     private final ArrayDeque<BlockingWork> blocking = new ArrayDeque<>();
 
@@ -207,6 +214,24 @@ final class VirtualTimeLoop {
         return most;
     }
 
+    /**
+     * Returns whether the common pool has work that may soon be done. Akka passes the reply to an
+     * ask through that pool.
+     */
+    private boolean isPoolWorking() {
+        int active = ForkJoinPool.commonPool().getActiveThreadCount();
+        if (active > blockedInPool) {
+            long realNanos = System.nanoTime();
+            poolUntilNanos = poolUntilNanos == null ? realNanos + BLOCKED_NANOS : poolUntilNanos;
+            if (poolUntilNanos - realNanos > 0) {
+                return true;
+            }
+        }
+        blockedInPool = active;
+        poolUntilNanos = null;
+        return false;
+    }
+
     private void count(Lane lane, int change) {
         lane.writes += change;
         if (!lane.halted) {
@@ -324,14 +349,16 @@ final class VirtualTimeLoop {
                     task.lane.heldWork.add(task.work);
                 } else if (task != null) {
                     return task.work;
-                } else if (passing && writes == 0 && blockingNanos() <= 0) {
+                } else if (passing && writes == 0 && blockingNanos() <= 0 && !isPoolWorking()) {
                     Alarm due = step();
                     if (due != null) {
                         return due.work;
                     }
                 } else {
                     try {
-                        lock.wait(blocking.isEmpty() ? CHECK_MILLIS : 1 + blockingNanos() / 1_000_000);
+                        // The common pool does not say when it is done.
+                        boolean polls = passing && poolUntilNanos != null;
+                        lock.wait(polls ? 1 : blocking.isEmpty() ? CHECK_MILLIS : 1 + blockingNanos() / 1_000_000);
                     } catch (InterruptedException e) {
                         LOG.warn("interrupt of the cluster's thread ignored");
                     }
