@@ -49,6 +49,8 @@
     <module>libraries/bucket4j</module>
     <module>libraries/etcd</module>
     <module>libraries/zookeeper</module>
+    <module>libraries/consul</module>
+    <module>libraries/sites</module>
     <module>tooling/testkit</module>
     <module>sample-app</module>
     <module>examples</module>
@@ -148,6 +150,8 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sites</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sample-app</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-agent</artifactId><version>${project.version}</version></dependency>
@@ -179,6 +183,7 @@
       <dependency><groupId>org.scala-lang.modules</groupId><artifactId>scala-java8-compat_${scala.binary}</artifactId><version>${scala-java8-compat.version}</version></dependency>
       <dependency><groupId>com.typesafe</groupId><artifactId>config</artifactId><version>${config.version}</version></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><version>${netty.version}</version></dependency>
+      <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>${netty.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>dnsjava</groupId><artifactId>dnsjava</artifactId><version>${dnsjava.version}</version></dependency>
@@ -246,6 +251,8 @@
               <sourceFileInclude>io/murmuration/bucket4j/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/etcd/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/zookeeper/*.java</sourceFileInclude>
+              <sourceFileInclude>io/murmuration/consul/*.java</sourceFileInclude>
+              <sourceFileInclude>io/murmuration/sites/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/spring/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/spring/cloud/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/testkit/cluster/*.java</sourceFileInclude>
@@ -298,6 +305,8 @@
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-management</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
+                  <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>
+                  <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sites</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-boot</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><version>${project.version}</version></dependency>
                 </additionalDependencies>

@@ -38,6 +38,8 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sites</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-testkit</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

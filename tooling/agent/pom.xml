@@ -22,6 +22,8 @@
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-management</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sample-app</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sites</artifactId></dependency>
     <!-- In lib/etcd, and not in the manifest: the launcher adds these jars for `node` with the option etcd only. -->
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><scope>provided</scope></dependency>
     <!-- For `mvnw test`, which takes the classes of that module, and not its jar with these inside. -->

@@ -89,6 +89,18 @@ public final class Registration implements AutoCloseable {
         return done;
     }
 
+    /**
+     * Replaces an instance of {@link Services#registerStated}, in one write.
+     *
+     * @return completed when the catalogue has that; this node goes on trying until then
+     */
+    @InternalApi
+    public CompletionStage<Void> state(OwnInstance.Stated stated) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        registry.tell(new RegistryActor.State(own, stated, done));
+        return done;
+    }
+
     /** Removes the instance. Completed when it is no longer in the catalogue. */
     public CompletionStage<Void> deregister() {
         CompletableFuture<Void> done = new CompletableFuture<>();

@@ -157,7 +157,17 @@ public final class Services implements Extension {
                         + settings.scripts().keySet());
             }
         }
-        OwnInstance own = new OwnInstance(definition, reason);
+        return register(new OwnInstance(definition, reason));
+    }
+
+    /** Registers an instance whose checks the caller runs: see {@link Registration#state}. */
+    @InternalApi
+    public Registration registerStated(OwnInstance.Stated stated) {
+        return register(new OwnInstance(stated));
+    }
+
+    private Registration register(OwnInstance own) {
+        ServiceDefinition definition = own.definition();
         Registration registration = new Registration(own, registry);
         registration.follow(reserve(own));
         registry.tell(new RegistryActor.Register(own));
@@ -265,6 +275,12 @@ public final class Services implements Extension {
      */
     public CompletionStage<ServiceInstance> registerExternal(ServiceDefinition definition, Health health, long lease) {
         return external.register(definition, health, lease, "");
+    }
+
+    /** Returns the members as the catalogue sees them. */
+    @InternalApi
+    public Members members() {
+        return members;
     }
 
     /** Returns the same operations with more choices. */

@@ -1,6 +1,7 @@
 package io.murmuration.services.api;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -10,13 +11,14 @@ import java.util.TreeMap;
  * @param service name of the service
  * @param id unique among the instances of the service
  * @param address host name or IP address
- * @param port 1 to 65535
+ * @param port 1 to 65535; 0 = it has none
  * @param metadata sorted by key
  * @param node name of the member on whose machine it runs; empty = on none
  * @param uid of the member's process, if the instance lives in that process; else 0
  * @param health as the last change left it
  * @param reason why its health has changed last, at most {@value #REASON_CHARACTERS} characters
  * @param maintenance why an operator keeps it out of rotation; empty = no maintenance
+ * @param tags in the order in which they were registered
  */
 public record ServiceInstance(
         String service,
@@ -28,7 +30,8 @@ public record ServiceInstance(
         long uid,
         Health health,
         String reason,
-        String maintenance) {
+        String maintenance,
+        List<String> tags) {
 
     /** The most characters of a reason. */
     public static final int REASON_CHARACTERS = 256;
@@ -37,9 +40,25 @@ public record ServiceInstance(
         metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
         reason = shortened(reason);
         maintenance = shortened(maintenance);
+        tags = List.copyOf(tags);
     }
 
-    /** Makes an instance that is not in maintenance. */
+    /** Makes an instance without tags. */
+    public ServiceInstance(
+            String service,
+            String id,
+            String address,
+            int port,
+            Map<String, String> metadata,
+            String node,
+            long uid,
+            Health health,
+            String reason,
+            String maintenance) {
+        this(service, id, address, port, metadata, node, uid, health, reason, maintenance, List.of());
+    }
+
+    /** Makes an instance without tags that is not in maintenance. */
     public ServiceInstance(
             String service,
             String id,
@@ -81,11 +100,12 @@ public record ServiceInstance(
 
     /** Returns this instance with another health. */
     public ServiceInstance with(Health newHealth, String newReason) {
-        return new ServiceInstance(service, id, address, port, metadata, node, uid, newHealth, newReason, maintenance);
+        return new ServiceInstance(
+                service, id, address, port, metadata, node, uid, newHealth, newReason, maintenance, tags);
     }
 
     /** Returns this instance in maintenance; for an empty reason, without. */
     public ServiceInstance inMaintenance(String why) {
-        return new ServiceInstance(service, id, address, port, metadata, node, uid, health, reason, why);
+        return new ServiceInstance(service, id, address, port, metadata, node, uid, health, reason, why, tags);
     }
 }

@@ -15,7 +15,8 @@ import java.util.TreeMap;
  * How the store keeps an instance: under the key {@code /_services/NAME/ID}. The value is
  * big-endian: format number (1 byte), health (1 byte), port (2 bytes), uid (8 bytes), node,
  * address, reason, the number of metadata entries (2 bytes), and each with key and value. Texts are
- * UTF-8 behind their length in 2 bytes.
+ * UTF-8 behind their length in 2 bytes. If there are tags or details, the number of tags (2 bytes),
+ * the tags and the details follow. Releases without tags do not read that far.
  */
 public final class InstanceCodec {
 
@@ -24,6 +25,14 @@ public final class InstanceCodec {
 
     private static final int FORM = 1;
     private static final List<Health> HEALTH = List.of(Health.values());
+
+    /**
+     * What a value holds.
+     *
+     * @param details what Consul's port keeps beside an instance, such as its single checks; usually
+     *     empty
+     */
+    public record Stored(ServiceInstance instance, Bytes details) {}
 
     private InstanceCodec() {}
 
@@ -39,31 +48,36 @@ public final class InstanceCodec {
 
     /** Encodes everything except what the key says. */
     public static Bytes encode(ServiceInstance instance) {
-        List<byte[]> texts = new ArrayList<>();
-        int bytes = 14;
-        List<String> parts = new ArrayList<>(List.of(instance.node(), instance.address(), instance.reason()));
-        instance.metadata().forEach((key, value) -> {
-            parts.add(key);
-            parts.add(value);
-        });
-        for (String part : parts) {
-            byte[] text = part.getBytes(StandardCharsets.UTF_8);
-            texts.add(text);
-            bytes += 2 + text.length;
-        }
-        ByteBuffer out = ByteBuffer.allocate(bytes);
+        return encode(instance, Bytes.EMPTY);
+    }
+
+    /** Does the same, and adds {@link Stored#details}. */
+    public static Bytes encode(ServiceInstance instance, Bytes details) {
+        List<String> entries = new ArrayList<>();
+        instance.metadata().forEach((key, value) -> entries.addAll(List.of(key, value)));
+        byte[] head = texts(List.of(instance.node(), instance.address(), instance.reason()));
+        byte[] metadata = texts(entries);
+        byte[] tags = texts(instance.tags());
+        boolean more = !instance.tags().isEmpty() || !details.isEmpty();
+        ByteBuffer out =
+                ByteBuffer.allocate(14 + head.length + metadata.length + (more ? 2 + tags.length + details.size() : 0));
         out.put((byte) FORM).put((byte) HEALTH.indexOf(instance.health()));
-        out.putShort((short) instance.port()).putLong(instance.uid());
-        for (int i = 0; i < texts.size(); i++) {
-            if (i == 3) {
-                out.putShort((short) instance.metadata().size());
-            }
-            out.putShort((short) texts.get(i).length).put(texts.get(i));
-        }
-        if (texts.size() == 3) {
-            out.putShort((short) 0);
+        out.putShort((short) instance.port()).putLong(instance.uid()).put(head);
+        out.putShort((short) instance.metadata().size()).put(metadata);
+        if (more) {
+            out.putShort((short) instance.tags().size()).put(tags).put(details.toArray());
         }
         return Bytes.wrap(out.array());
+    }
+
+    private static byte[] texts(List<String> texts) {
+        List<byte[]> encoded = texts.stream()
+                .map(text -> text.getBytes(StandardCharsets.UTF_8))
+                .toList();
+        ByteBuffer out = ByteBuffer.allocate(
+                encoded.stream().mapToInt(text -> 2 + text.length).sum());
+        encoded.forEach(text -> out.putShort((short) text.length).put(text));
+        return out.array();
     }
 
     /**
@@ -72,6 +86,11 @@ public final class InstanceCodec {
      * @throws IllegalArgumentException if it is damaged or from a newer release
      */
     public static ServiceInstance decode(Bytes key, Bytes value) {
+        return stored(key, value).instance();
+    }
+
+    /** Does the same, with the details. */
+    public static Stored stored(Bytes key, Bytes value) {
         String path = key.utf8();
         int slash = path.indexOf('/', ROOT.length());
         if (!path.startsWith(ROOT) || slash < 0) {
@@ -85,7 +104,7 @@ public final class InstanceCodec {
         }
     }
 
-    private static ServiceInstance read(String service, String id, ByteBuffer in) {
+    private static Stored read(String service, String id, ByteBuffer in) {
         int form = in.get();
         if (form != FORM) {
             throw new IllegalArgumentException("the instance '" + id + "' of '" + service + "' has format " + form
@@ -101,7 +120,15 @@ public final class InstanceCodec {
         for (int left = in.getShort() & 0xffff; left > 0; left--) {
             metadata.put(text(in), text(in));
         }
-        return new ServiceInstance(service, id, address, port, metadata, node, uid, health, reason);
+        List<String> tags = new ArrayList<>();
+        for (int left = in.hasRemaining() ? in.getShort() & 0xffff : 0; left > 0; left--) {
+            tags.add(text(in));
+        }
+        byte[] details = new byte[in.remaining()];
+        in.get(details);
+        return new Stored(
+                new ServiceInstance(service, id, address, port, metadata, node, uid, health, reason, "", tags),
+                Bytes.wrap(details));
     }
 
     private static String text(ByteBuffer in) {

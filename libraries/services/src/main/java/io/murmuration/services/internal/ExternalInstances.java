@@ -121,7 +121,9 @@ public final class ExternalInstances {
                                 made.node(),
                                 0,
                                 health,
-                                ""));
+                                "",
+                                "",
+                                made.tags()));
     }
 
     /** Changes the health of an instance; returns whether it exists. */

@@ -32,7 +32,8 @@ public final class Members implements MembershipListener {
         return view;
     }
 
-    void add(Runnable listener) {
+    /** Calls {@code listener} whenever a member comes or goes. */
+    public void add(Runnable listener) {
         listeners.add(listener);
     }
 
@@ -48,7 +49,7 @@ public final class Members implements MembershipListener {
         check.run();
     }
 
-    void remove(Runnable listener) {
+    public void remove(Runnable listener) {
         listeners.remove(listener);
     }
 

@@ -1,9 +1,11 @@
 package io.murmuration.services.internal;
 
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.health.HealthTracker;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +24,14 @@ public final class OwnInstance {
      */
     record Identity(String node, long uid, String address, String zone) {}
 
+    /**
+     * An instance as its owner states it, who runs its checks itself.
+     *
+     * @param definition without checks; its service and id never change
+     * @param details see {@link InstanceCodec.Stored}
+     */
+    public record Stated(ServiceDefinition definition, Health health, String reason, Bytes details) {}
+
     final ServiceDefinition definition;
     final CompletableFuture<ServiceInstance> registered = new CompletableFuture<>();
 
@@ -33,6 +43,10 @@ public final class OwnInstance {
 
     /** Why its own process keeps it out of rotation; empty if it does not. */
     String withheld;
+
+    /** Null = the registry runs its checks. */
+    @Nullable
+    Stated stated;
 
     boolean ended;
     boolean spread;
@@ -47,6 +61,11 @@ public final class OwnInstance {
     public OwnInstance(ServiceDefinition definition, String withheld) {
         this.definition = definition;
         this.withheld = withheld;
+    }
+
+    public OwnInstance(Stated stated) {
+        this(stated.definition());
+        this.stated = stated;
     }
 
     /** Returns what was registered. */
@@ -65,10 +84,18 @@ public final class OwnInstance {
     }
 
     /** Returns the instance with the health that the catalogue is to have. */
-    ServiceInstance shown(ServiceInstance known, HealthTracker checks) {
+    ServiceInstance shown(ServiceInstance known, HealthTracker checks, Identity identity) {
+        if (stated != null) {
+            return instance(stated.definition(), identity, stated.health(), stated.reason());
+        }
         return withheld.isEmpty()
                 ? known.with(checks.health(), checks.reason())
                 : known.with(Health.CRITICAL, withheld);
+    }
+
+    /** Returns the value of its key. */
+    Bytes encode(ServiceInstance shown) {
+        return InstanceCodec.encode(shown, stated == null ? Bytes.EMPTY : stated.details());
     }
 
     /** Returns the instance as this node writes it to the catalogue. */
@@ -89,6 +116,8 @@ public final class OwnInstance {
                 identity.node(),
                 identity.uid(),
                 health,
-                reason);
+                reason,
+                "",
+                definition.tags());
     }
 }

@@ -18,6 +18,9 @@ final class PendingWrites {
     /** Operations of one transaction. */
     static final int MOST = 128;
 
+    /** A transaction takes no further value once it has so many bytes. */
+    private static final int BYTES = 512 << 10;
+
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration FOR_EACH_MEMBER = Duration.ofMillis(25);
     private static final Duration LONGEST = Duration.ofSeconds(5);
@@ -80,7 +83,15 @@ final class PendingWrites {
 
     /** Returns the next transaction's writes. Only one transaction is on its way. */
     List<Write> take(long nowNanos, Duration spacing) {
-        List<Write> next = pending.values().stream().limit(MOST).toList();
+        List<Write> next = new ArrayList<>();
+        int bytes = 0;
+        for (Write write : pending.values()) {
+            if (next.size() == MOST || bytes >= BYTES) {
+                break;
+            }
+            next.add(write);
+            bytes += write.value() == null ? 0 : write.value().size();
+        }
         next.forEach(write -> pending.remove(write.key()));
         urgent &= !pending.isEmpty();
         sending = true;

@@ -220,12 +220,12 @@ public final class Registry {
                 own.registered.completeExceptionally(new IllegalStateException(problem));
                 return;
             }
-            instance = own.shown(instance, tracker);
+            instance = own.shown(instance, tracker, Objects.requireNonNull(identity));
             own.instance = instance;
             byKey.put(key, own);
         }
         ServiceInstance known = instance;
-        writes.urgent(keyOf(known), InstanceCodec.encode(known), () -> own.registered.complete(known));
+        writes.urgent(keyOf(known), own.encode(known), () -> own.registered.complete(known));
         if (first) {
             for (int check = 0; check < own.definition.checks().size(); check++) {
                 if (CheckPlan.isTimed(own.definition.checks().get(check))) {
@@ -289,17 +289,28 @@ public final class Registry {
     /** Sets why an instance is critical whatever its checks say; empty to let them decide again. */
     void withhold(OwnInstance own, String reason, CompletableFuture<Void> done) {
         own.withheld = reason;
+        writeAtOnce(own, done);
+    }
+
+    /** Replaces what the owner of an instance has stated. */
+    void state(OwnInstance own, OwnInstance.Stated stated, CompletableFuture<Void> done) {
+        own.stated = stated;
+        writeAtOnce(own, done);
+    }
+
+    private void writeAtOnce(OwnInstance own, CompletableFuture<Void> done) {
         ServiceInstance instance = own.instance;
         if (instance == null || own.ended) {
             var unused = own.registered.whenComplete((written, failure) -> done.complete(null));
             return;
         }
-        ServiceInstance next = own.shown(instance, Objects.requireNonNull(own.tracker));
-        if (!next.equals(instance)) {
-            own.instance = next;
+        ServiceInstance next =
+                own.shown(instance, Objects.requireNonNull(own.tracker), Objects.requireNonNull(identity));
+        own.instance = next;
+        if (next.health() != instance.health() || (own.stated == null && !next.equals(instance))) {
             effects.healthChanged(next);
         }
-        writes.urgent(keyOf(next), InstanceCodec.encode(next), () -> done.complete(null));
+        writes.urgent(keyOf(next), own.encode(next), () -> done.complete(null));
     }
 
     /**
@@ -330,10 +341,10 @@ public final class Registry {
     private void changed(OwnInstance own, HealthTracker tracker, boolean changed, long now) {
         ServiceInstance instance = own.instance;
         if ((releasedIfNeeded(own, tracker) || changed) && instance != null && own.withheld.isEmpty()) {
-            ServiceInstance next = own.shown(instance, tracker);
+            ServiceInstance next = own.shown(instance, tracker, Objects.requireNonNull(identity));
             own.instance = next;
             effects.healthChanged(next);
-            writes.change(keyOf(next), InstanceCodec.encode(next));
+            writes.change(keyOf(next), own.encode(next));
         }
         planMoment(own, tracker, now);
     }

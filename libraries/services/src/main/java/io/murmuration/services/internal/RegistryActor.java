@@ -51,6 +51,9 @@ public final class RegistryActor extends AbstractBehavior<RegistryActor.Command>
     /** Keeps an instance out of rotation, or with an empty reason no longer. */
     public record Withhold(OwnInstance own, String reason, CompletableFuture<Void> done) implements Command {}
 
+    /** Replaces what the owner of an instance has stated. */
+    public record State(OwnInstance own, OwnInstance.Stated stated, CompletableFuture<Void> done) implements Command {}
+
     /** A check has a result; {@code ran} as in {@link Registry#checked}. */
     public record Checked(OwnInstance own, int check, CheckRunner.Result result, boolean ran) implements Command {}
 
@@ -127,6 +130,9 @@ public final class RegistryActor extends AbstractBehavior<RegistryActor.Command>
                 .onMessage(
                         Withhold.class,
                         message -> then(() -> registry.withhold(message.own(), message.reason(), message.done())))
+                .onMessage(
+                        State.class,
+                        message -> then(() -> registry.state(message.own(), message.stated(), message.done())))
                 .onMessage(Checked.class, message -> then(() -> checked(message)))
                 .onMessage(Opened.class, message -> then(() -> opened(message)))
                 .onMessage(

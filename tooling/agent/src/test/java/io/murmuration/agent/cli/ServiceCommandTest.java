@@ -122,11 +122,11 @@ class ServiceCommandTest {
     @Test
     void badInputIsRefusedBeforeTheProgramRuns() {
         Path trace = folder.resolve("trace");
-        Outcome refused = run("service", "run", "Not_A_Name", "--port", "1", "--", "touch", trace.toString());
+        Outcome refused = run("service", "run", "not/a-name", "--port", "1", "--", "touch", trace.toString());
         assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(refused.err())
-                .contains("lower-case letters, digits and hyphens")
-                .contains("'Not_A_Name'");
+                .contains("without slashes and control characters")
+                .contains("'not/a-name'");
         assertThat(run("service", "run", "a", "--port", "99999", "--", "touch", trace.toString())
                         .err())
                 .contains("port of an instance must be from 1 to 65535");
@@ -136,7 +136,7 @@ class ServiceCommandTest {
         assertThat(run("service", "register", "a", "--port", "1", "--meta", "x").exitCode())
                 .isEqualTo(ExitCode.USAGE);
         assertThat(trace).doesNotExist();
-        assertThat(run("service", "list").out()).doesNotContain("Not_A_Name");
+        assertThat(run("service", "list").out()).doesNotContain("not/a-name");
     }
 
     private static List<Check> checks(String... options) {

@@ -46,14 +46,16 @@ final class LayerRules {
             Map.entry("bucket4j", List.of("consensus")),
             Map.entry("etcd", List.of("security", "gossip", "membership", "consensus")),
             Map.entry("zookeeper", List.of("security", "membership", "consensus")),
+            Map.entry("consul", List.of("security", "membership", "consensus", "services")),
+            Map.entry("sites", List.of("security", "membership", "consensus", "services")),
             Map.entry("fencing", List.of()),
             Map.entry("testreport", List.of()),
             Map.entry("micrometer", with("management")),
             Map.entry("spring", with("management", "micrometer")),
             Map.entry("testkit", LIBRARIES),
             Map.entry("chat", List.of("membership", "consensus")),
-            Map.entry("agent", with("management", "etcd", "zookeeper", "chat")),
-            Map.entry("lab", with("management", "etcd", "zookeeper", "testkit", "chat", "agent")),
+            Map.entry("agent", with("management", "etcd", "zookeeper", "consul", "sites", "chat")),
+            Map.entry("lab", with("management", "etcd", "zookeeper", "consul", "sites", "testkit", "chat", "agent")),
             Map.entry("benchmarks", LIBRARIES)));
 
     private static final Map<String, Integer> HASHING_COLLECTORS_TILL =
