@@ -51,17 +51,22 @@ final class Catalog implements AutoCloseable {
     }
 
     List<ServiceInstance> instances(String serviceId) {
-        String service = Instances.service(serviceId);
         try {
-            ServiceDefinition.checkedName(service);
+            ServiceDefinition.checkedName(serviceId);
         } catch (IllegalArgumentException noSuchService) {
             return List.of();
         }
-        return copy.inRotation(service).stream().map(Instances::forSpring).toList();
+        // Applications register under the converted name, other programs under any.
+        String service = copy.has(serviceId) ? serviceId : Instances.service(serviceId);
+        return copy.inRotation(service).stream()
+                .filter(Instances::hasPort)
+                .map(Instances::forSpring)
+                .toList();
     }
 
     List<String> services() {
         return copy.inRotation("").stream()
+                .filter(Instances::hasPort)
                 .map(instance -> instance.service())
                 .distinct()
                 .sorted()

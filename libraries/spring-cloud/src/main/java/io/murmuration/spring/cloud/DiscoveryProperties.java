@@ -1,5 +1,6 @@
 package io.murmuration.spring.cloud;
 
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -25,7 +26,8 @@ record DiscoveryProperties(
         @Nullable Integer port,
         @Nullable Scheme scheme,
         @Nullable String healthCheckPath,
-        @DefaultValue Map<String, String> metadata) {
+        @DefaultValue Map<String, String> metadata,
+        @DefaultValue List<String> tags) {
 
     static final String PREFIX = "spring.cloud.murmuration.discovery";
 

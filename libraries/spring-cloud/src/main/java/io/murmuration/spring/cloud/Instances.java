@@ -31,6 +31,11 @@ final class Instances {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
+    /** Spring Cloud would call an instance without a port at port 0. */
+    static boolean hasPort(ServiceInstance instance) {
+        return instance.port() != 0;
+    }
+
     static org.springframework.cloud.client.ServiceInstance forSpring(ServiceInstance instance) {
         return new DefaultServiceInstance(
                 instance.id(),

@@ -52,7 +52,8 @@ final class OwnRegistration implements Registration {
         List<Check> checks = path == null
                 ? List.of()
                 : List.of(secure ? Check.http(path).accepting(new Check.Tls("", "", false)) : Check.http(path));
-        return new ServiceDefinition(usual.service(), "", usual.address(), usual.port(), usual.metadata(), checks);
+        return new ServiceDefinition(
+                usual.service(), "", usual.address(), usual.port(), usual.metadata(), checks, properties.tags());
     }
 
     /** Returns the id that the catalogue gives it. */

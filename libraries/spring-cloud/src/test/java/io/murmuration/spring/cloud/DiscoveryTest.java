@@ -140,6 +140,31 @@ class DiscoveryTest {
     }
 
     @Test
+    void aNameIsLookedUpAsItIsWrittenBeforeItIsConverted() {
+        try (ConfigurableApplicationContext context = CloudApplications.start(
+                Small.class, "spring.application.name=Web_App", OWN + "port=80", OWN + "tags=blue,metrics")) {
+            DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+            Services services = context.getBean(Services.class);
+            eventually(() -> assertThat(discovery.getInstances("Web_App"))
+                    .extracting(ServiceInstance::getServiceId)
+                    .containsExactly("web-app"));
+            assertThat(done(services.find("web-app")).get(0).tags()).containsExactly("blue", "metrics");
+
+            done(services.register(ServiceDefinition.of("batch", 0)).registered());
+            services.register(ServiceDefinition.of("Web_App", 81));
+
+            eventually(() -> assertThat(discovery.getInstances("Web_App"))
+                    .extracting(ServiceInstance::getPort)
+                    .containsExactly(81));
+            assertThat(discovery.getInstances("WEB.APP"))
+                    .extracting(ServiceInstance::getPort)
+                    .containsExactly(80);
+            assertThat(discovery.getInstances("batch")).as("without a port").isEmpty();
+            assertThat(discovery.getServices()).containsExactly("Web_App", "web-app");
+        }
+    }
+
+    @Test
     void aStatusEndsWithItsProcessAndMaintenanceOutlivesIt(@TempDir Path folder) {
         String[] shop = {
             OWN + "port=80", "murmuration.consensus.storage=disk", "murmuration.consensus.data-dir=" + folder
