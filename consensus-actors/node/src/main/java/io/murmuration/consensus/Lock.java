@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock, a shared lock, permits of a semaphore, or several locks at once. Creating it requests
- * nothing; each call that acquires it does. Thread-safe.
+ * A lock, a shared lock, permits of a semaphore, a lock on a tree, or several locks at once.
+ * Creating it requests nothing; each call that acquires it does. Thread-safe.
  *
  * <p>Requests are served in their order. Futures fail with {@link CoordinationException}: {@link
  * Reason#DEADLINE} if the lock was not granted in time, {@link Reason#UNKNOWN_SESSION} if the
@@ -203,7 +203,7 @@ public final class Lock {
         AtomicLong own = new AtomicLong(NO_SESSION);
         opened().thenAccept(open -> own.set(open.id()));
         Acquire asked = asked(own.get(), outcomes.flow);
-        String late = "lock '" + String.join("' and '", asked.names()) + "' " + what;
+        String late = asked.space().word() + " '" + String.join("' and '", asked.names()) + "' " + what;
         CompletionStage<String> held = HolderSearch.holders(client.groupClient(), asked)
                 .handle((holders, failure) -> holders == null || holders.isEmpty() ? late : late + ": " + holders);
         client.run(() -> client.deadlocks()

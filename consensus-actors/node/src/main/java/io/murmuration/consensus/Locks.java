@@ -3,6 +3,7 @@ package io.murmuration.consensus;
 import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Grant;
+import io.murmuration.consensus.api.LockMode;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Proclaim;
 import io.murmuration.consensus.api.Release;
@@ -77,6 +78,21 @@ public final class Locks {
     }
 
     /**
+     * Returns a lock on a path and on all paths below it. Two owners exclude each other if one path
+     * is the other or lies below it, and one of them writes. It is independent of other kinds of
+     * locks. Requests fail with {@link io.murmuration.consensus.api.Reason#UNSUPPORTED} while a
+     * replica runs an older release. {@code docs/guides/tree-locks.md} states the order of grants.
+     *
+     * @param path such as {@code tenant/7}: 1 to 16 parts with slashes between them, at most 255
+     *     bytes
+     */
+    public ReadWriteLock tree(String path) {
+        return new ReadWriteLock(
+                make((id, asking) -> Acquire.tree(path, LockMode.SHARED, id, asking)),
+                make((id, asking) -> Acquire.tree(path, LockMode.EXCLUSIVE, id, asking)));
+    }
+
+    /**
      * Returns a semaphore.
      *
      * @param limit its number of permits, 1 to 1,000,000
@@ -139,7 +155,8 @@ public final class Locks {
     /**
      * Returns those of one lock.
      *
-     * @param name of the lock; one that ends with a slash stands for all that start with it
+     * @param name of the lock; one that ends with a slash stands for all that start with it,
+     *     and for the locks on the tree at and below that path
      */
     public CompletionStage<List<LockEntry>> list(String name) {
         Bytes queue = LockKey.queue(LockSpace.LOCKS, name);

@@ -69,6 +69,16 @@ public record Acquire(
         return locks(List.of(name), LockMode.PERMITS, session, owner).withPermits(permits, limit);
     }
 
+    /**
+     * Requests a lock on a path and all paths below it, and waits for it.
+     *
+     * @param path 1 to 16 parts with slashes between them, at most 255 bytes
+     * @param mode shared to read, or exclusive to write
+     */
+    public static Acquire tree(String path, LockMode mode, long session, Bytes owner) {
+        return new Acquire(LockSpace.TREES, List.of(path), mode, 0, 0, session, owner, "", 0, Bytes.EMPTY, true, 0, 0);
+    }
+
     /** Joins an election as a candidate, and waits for leadership. */
     public static Acquire candidate(String election, int priority, Bytes value, long session, Bytes owner) {
         return new Acquire(

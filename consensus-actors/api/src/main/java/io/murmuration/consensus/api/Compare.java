@@ -61,13 +61,18 @@ public record Compare(KeyRange range, Target target, Relation relation, long num
         return holds(LockSpace.LOCKS, lock, token);
     }
 
+    /** The same for a lock on a tree, which was requested for exactly this path. */
+    public static Compare holdsTree(String path, long token) {
+        return holds(LockSpace.TREES, path, token);
+    }
+
     /** The candidate that won the election with this token, its epoch, is still the leader. */
     public static Compare leads(String election, long token) {
         return holds(LockSpace.ELECTIONS, election, token);
     }
 
     private static Compare holds(LockSpace space, String name, long token) {
-        return number(space.prefix().concat(Bytes.of(name)), Target.HOLDS, Relation.EQUAL, token);
+        return number(space.queue(name), Target.HOLDS, Relation.EQUAL, token);
     }
 
     public static Compare number(Bytes key, Target target, Relation relation, long number) {

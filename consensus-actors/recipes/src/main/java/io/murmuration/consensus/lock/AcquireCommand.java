@@ -1,6 +1,8 @@
 package io.murmuration.consensus.lock;
 
 import io.murmuration.consensus.api.Acquire;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Output;
@@ -20,25 +22,52 @@ public record AcquireCommand(Acquire request, int sizeBytes, LockTable locks) im
     /** Bytes of the key and value of a request in addition to the bytes of its command. */
     private static final long ENTRY_BYTES = 64;
 
+    /** Bytes that the key and value of a request in a tree may have beyond those of another. */
+    private static final long PLACE_BYTES = 32;
+
+    /** Bytes of a request in {@link TreeIndex}, and those for each part of its path. */
+    private static final long TREE_BYTES = 768;
+
+    private static final long INTENT_BYTES = 96;
+
+    /** Returns the bytes that a key of locks or elections takes in addition to those of any key. */
+    public static long requestBytes(Bytes key) {
+        LockKey inTree = LockKey.isOfTree(key) ? LockKey.of(key) : null;
+        return REQUEST_BYTES + (inTree == null ? 0 : treeBytes(inTree.name()));
+    }
+
+    private static long treeBytes(String path) {
+        return TREE_BYTES + INTENT_BYTES * LockValidation.depthOf(path);
+    }
+
     public AcquireCommand(Input in, LockTable locks) {
         this(LockMessages.readAcquire(in), in.size(), locks);
     }
 
     @Override
     public int level() {
-        return FeatureLevel.LOCKS;
+        return request.space() == LockSpace.TREES ? FeatureLevel.TREE_LOCKS : FeatureLevel.LOCKS;
     }
 
     @Override
     public RequiredRights needs() {
         RequiredRights needs = new RequiredRights("acquire").session(request.session());
-        request.names().forEach(name -> needs.write(LockKey.requests(request.space(), name)));
+        for (String name : request.names()) {
+            // A lock on a tree keeps others from all paths below it.
+            needs.write(
+                    request.space() == LockSpace.TREES
+                            ? KeyRange.prefix(LockSpace.LOCKS.queue(LockSpace.TREES.listed(name)))
+                            : LockKey.requests(request.space(), name));
+        }
         return needs;
     }
 
     @Override
     public Growth growth(boolean overfull) {
         long each = Growth.ofKey(ENTRY_BYTES, sizeBytes, true) + REQUEST_BYTES;
+        if (request.space() == LockSpace.TREES) {
+            each += PLACE_BYTES + treeBytes(request.names().get(0));
+        }
         return Growth.of(
                 request.names().size() * each,
                 request.space() == LockSpace.ELECTIONS ? Reserve.ELECTIONS : Reserve.LOCKS);

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most requests in a queue wait for the same holders, so the search passes over them. It follows
  * only those for several locks, and the first writer before a reader that could share the lock.
+ * In a tree, each waiter may have other blockers, so it follows all.
  */
 final class DeadlockSearch {
 
@@ -37,6 +39,7 @@ final class DeadlockSearch {
             @Nullable Path before) {}
 
     private final WaitIndex index;
+    private final TreeIndex trees;
 
     /** The holders of the circles that were found. */
     private final TreeSet<OwnerId> reported = new TreeSet<>();
@@ -44,8 +47,9 @@ final class DeadlockSearch {
     private int work;
     private boolean cutShort;
 
-    DeadlockSearch(WaitIndex index) {
+    DeadlockSearch(WaitIndex index, TreeIndex trees) {
         this.index = index;
+        this.trees = trees;
     }
 
     /** Says whether a limit ended the search. */
@@ -64,18 +68,33 @@ final class DeadlockSearch {
         List<List<LockWait>> circles = new ArrayList<>();
         TreeSet<OwnerId> tried = new TreeSet<>();
         for (LockQueue queue : index.contended().values()) {
-            for (LockEntry holder : queue.holders()) {
-                cutShort |= circles.size() == MAX_CIRCLES;
-                if (!mayGoOn()) {
+            if (!tryEach(queue.holders(), tried, circles)) {
+                return circles;
+            }
+        }
+        for (String top : trees.contended()) {
+            for (TreeSpot spot : TreeSpot.at(top)) {
+                if (!mayGoOn() || !tryEach(trees.holders(spot), tried, circles)) {
                     return circles;
-                }
-                OwnerId owner = OwnerId.of(holder);
-                if (!reported.contains(owner) && tried.add(owner)) {
-                    circles.addAll(of(owner, 0, Long.MAX_VALUE));
                 }
             }
         }
         return circles;
+    }
+
+    /** Adds the circles of these holders; returns false if a limit ended that. */
+    private boolean tryEach(Iterable<LockEntry> holders, Set<OwnerId> tried, List<List<LockWait>> circles) {
+        for (LockEntry holder : holders) {
+            cutShort |= circles.size() == MAX_CIRCLES;
+            if (!mayGoOn()) {
+                return false;
+            }
+            OwnerId owner = OwnerId.of(holder);
+            if (!reported.contains(owner) && tried.add(owner)) {
+                circles.addAll(of(owner, 0, Long.MAX_VALUE));
+            }
+        }
+        return true;
     }
 
     /** Returns one circle of this owner, or none. {@link DeadlockQuery} explains the numbers. */
@@ -100,6 +119,7 @@ final class DeadlockSearch {
         private final TreeSet<Long> tickets = new TreeSet<>();
         private final TreeSet<OwnerId> owners = new TreeSet<>();
         private final TreeSet<String> holdersSeen = new TreeSet<>();
+        private final TreeWalk inTrees = new TreeWalk(trees, DeadlockSearch.this::mayGoOn);
 
         /** For each lock, the ticket before which the requests for several locks were reached. */
         private final TreeMap<String, Long> queueSeen = new TreeMap<>();
@@ -128,7 +148,8 @@ final class DeadlockSearch {
                     if (!mayGoOn()) {
                         return List.of();
                     }
-                    LockWait last = follow(path, name);
+                    LockWait last =
+                            path.request().space() == LockSpace.TREES ? followInTree(path, name) : follow(path, name);
                     if (last != null) {
                         return steps(path, last);
                     }
@@ -178,18 +199,37 @@ final class DeadlockSearch {
                 if (!mayGoOn()) {
                     break;
                 }
-                OwnerId owner = OwnerId.of(holder);
-                if (holder.holdNanos() == 0 && holder.token() <= revision && !reported.contains(owner)) {
-                    LockWait step = new LockWait(path.request(), name, holder);
-                    if (owner.equals(start)) {
-                        return step;
-                    }
-                    if (owners.add(owner)) {
-                        reach(index.of(owner, 0, revision), step, path);
-                    }
+                LockWait step = new LockWait(path.request(), name, holder);
+                if (closesCircle(path, step)) {
+                    return step;
                 }
             }
             return null;
+        }
+
+        private @Nullable LockWait followInTree(Path path, String name) {
+            for (LockEntry blocker : inTrees.newBlockers(path.request())) {
+                LockWait step = new LockWait(path.request(), LockSpace.TREES.listed(name), blocker);
+                if (!blocker.isHeld()) {
+                    reach(List.of(blocker), step, path);
+                } else if (closesCircle(path, step)) {
+                    return step;
+                }
+            }
+            return null;
+        }
+
+        /** Says whether a step to a holder closes the circle; if not, goes on from that holder. */
+        private boolean closesCircle(Path path, LockWait step) {
+            LockEntry holder = step.blocker();
+            OwnerId owner = OwnerId.of(holder);
+            if (holder.holdNanos() != 0 || holder.token() > revision || reported.contains(owner)) {
+                return false;
+            }
+            if (!owner.equals(start) && owners.add(owner)) {
+                reach(index.of(owner, 0, revision), step, path);
+            }
+            return owner.equals(start);
         }
     }
 

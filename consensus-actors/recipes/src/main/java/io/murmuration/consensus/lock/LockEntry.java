@@ -27,7 +27,8 @@ import java.util.List;
  * @param sinceWallMillis the same by the wall clock of the leader at that time, for people
  * @param holdNanos after which the lock is taken from its holder; 0 = never
  * @param delayNanos for which the queue grants nothing if the session ends while it is held
- * @param value of a candidate; else empty
+ * @param value of a candidate. A lock on a tree that may pass waiting requests has the first of
+ *     their tickets here. Else empty
  */
 public record LockEntry(
         LockSpace space,
@@ -138,6 +139,11 @@ public record LockEntry(
 
     public boolean isHeld() {
         return state == LockState.HELD;
+    }
+
+    /** Says whether both requests have one owner, so that they do not exclude each other. */
+    boolean hasOwnerOf(LockEntry other) {
+        return session == other.session && owner.equals(other.owner);
     }
 
     /** Says whether this is the same request, so that it can be acquired once more. */

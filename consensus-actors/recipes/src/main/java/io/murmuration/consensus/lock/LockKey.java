@@ -3,6 +3,7 @@ package io.murmuration.consensus.lock;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,15 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
     private static final String DELAY = "#delay";
     private static final byte MARK = '#';
 
-    /** Each change of a key looks at all of them, and {@code values()} makes a copy. */
-    private static final LockSpace[] SPACES = LockSpace.values();
+    /** Follows the path in the key of its queue. No name of a lock has a {@code #}. */
+    private static final String TREE = "/#tree";
+
+    /** The spaces whose prefixes hold all keys. */
+    static final List<LockSpace> SPACES = List.of(LockSpace.LOCKS, LockSpace.ELECTIONS);
 
     /** Returns the key of the queue, which itself has no value. */
     public static Bytes queue(LockSpace space, String name) {
-        return space.prefix().concat(Bytes.of(name));
+        return space.queue(name);
     }
 
     /** Returns the range of the keys of a queue. */
@@ -62,8 +66,29 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
         return Bytes.wrap(queue);
     }
 
+    /** Returns the path of a queue in a tree; null for any other queue. */
+    static @Nullable String pathOf(Bytes queue) {
+        String text = queue.utf8();
+        return text.endsWith(TREE)
+                ? text.substring(LockSpace.TREES.prefix().size(), text.length() - TREE.length())
+                : null;
+    }
+
+    /** Says whether this is the key of a request or a delay in a tree. */
+    public static boolean isOfTree(Bytes key) {
+        if (!key.startsWith(LockSpace.TREES.prefix())) {
+            return false;
+        }
+        int marks = 0;
+        for (int i = 0; i < key.size(); i++) {
+            marks += key.at(i) == MARK ? 1 : 0;
+        }
+        return marks == 2;
+    }
+
     private static @Nullable LockSpace spaceOf(Bytes key) {
-        for (LockSpace space : SPACES) {
+        for (int i = 0; i < SPACES.size(); i++) {
+            LockSpace space = SPACES.get(i);
             if (key.startsWith(space.prefix())) {
                 return space;
             }
@@ -86,7 +111,10 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
         }
         int priority = priorityDigits == 0 ? 0 : TOP_PRIORITY - Integer.parseInt(place.substring(0, 2), 16);
         long ticket = Long.parseUnsignedLong(place.substring(priorityDigits), 16);
-        return new LockKey(space, text.substring(0, mark), priority, ticket);
+        String name = text.substring(0, mark);
+        return space == LockSpace.LOCKS && name.endsWith(TREE)
+                ? new LockKey(LockSpace.TREES, name.substring(0, mark - TREE.length()), 0, ticket)
+                : new LockKey(space, name, priority, ticket);
     }
 
     private static boolean isHex(String digits) {

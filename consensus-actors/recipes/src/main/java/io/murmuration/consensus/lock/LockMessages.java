@@ -21,6 +21,9 @@ public final class LockMessages {
     public static final int RELEASE = 7;
     public static final int PROCLAIM = 8;
 
+    /** As {@link #ACQUIRE}. Older leaders refuse a new number as unsupported, not malformed. */
+    public static final int ACQUIRE_IN_TREE = 31;
+
     private static final List<LockSpace> SPACES = List.of(LockSpace.values());
     private static final List<LockMode> MODES = List.of(LockMode.values());
 
@@ -29,7 +32,7 @@ public final class LockMessages {
     /** Returns the command. Decode its response with {@link #decode}. */
     public static byte[] encode(Acquire request) {
         LockValidation.check(request);
-        return StoreFormat.encode(ACQUIRE, out -> {
+        return StoreFormat.encode(request.space() == LockSpace.TREES ? ACQUIRE_IN_TREE : ACQUIRE, out -> {
             out.u1(SPACES.indexOf(request.space())).u1(request.names().size());
             request.names().forEach(name -> out.key(Bytes.of(name)));
             out.u1(MODES.indexOf(request.mode()))

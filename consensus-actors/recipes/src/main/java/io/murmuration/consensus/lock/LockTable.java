@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * never waits for another waiting one, and waiting requests cannot deadlock. Owners that hold one
  * lock and wait for another can: {@link #deadlocks} finds them.
  *
+ * <p>A path of a tree has a queue too, but {@link TreeIndex} decides which of its requests are
+ * granted.
+ *
  * <p>Rejected commands throw {@link CoordinationException} and change nothing. The response is kept
  * with the client's session, and its length is part of the state hash, so the messages must be the
  * same in all releases. Those of {@link LockValidation} may change: invalid commands never get into
@@ -44,17 +47,21 @@ public final class LockTable {
     /** Maximum number of requests for one name. */
     public static final int MAX_REQUESTS = 100_000;
 
+    /** Maximum number of paths that one owner holds or waits for in one tree. */
+    public static final int MAX_PATHS = 1_000;
+
     private static final int MAX_TIMES = 1_000_000;
 
     private final KeyStore store;
     private final TreeMap<Bytes, LockQueue> queues = new TreeMap<>();
     private final TreeMap<Long, TreeSet<Bytes>> due = new TreeMap<>();
     private final WaitIndex waits = new WaitIndex();
+    private final TreeIndex trees = new TreeIndex();
 
     /** Restores the queues from their keys. */
     public LockTable(KeyStore store) {
         this.store = store;
-        for (LockSpace space : LockSpace.values()) {
+        for (LockSpace space : LockKey.SPACES) {
             store.all(KeyRange.prefix(space.prefix())).forEach(this::restore);
         }
     }
@@ -71,10 +78,12 @@ public final class LockTable {
     /** Describes a request that is held, of which this is a key. */
     public Holding describe(Bytes key, LockEntry entry) {
         LockQueue found = queues.get(LockKey.queueOf(key));
-        LockEntry next = found == null ? null : found.next();
+        LockEntry next = found == null || entry.space() == LockSpace.TREES ? null : found.next();
         LockKey parsed = LockKey.of(key);
         String name = "'" + (parsed == null ? "" : parsed.name()) + "'";
-        String what = entry.space() == LockSpace.LOCKS ? "lock " + name : "the leadership of " + name;
+        String what = entry.space() == LockSpace.ELECTIONS
+                ? "the leadership of " + name
+                : entry.space().word() + " " + name;
         return new Holding(what, entry.node(), entry.token(), next == null ? "" : next.node());
     }
 
@@ -86,12 +95,12 @@ public final class LockTable {
 
     /** Returns a search for circles among the owners, which changes nothing. */
     DeadlockSearch deadlocks() {
-        return new DeadlockSearch(waits);
+        return new DeadlockSearch(waits, trees);
     }
 
     /** Returns the cost of all searches so far, in the units of the store's effort. */
     public long effort() {
-        return waits.effort();
+        return waits.effort() + trees.effort();
     }
 
     /**
@@ -114,6 +123,10 @@ public final class LockTable {
         }
         long ticket = store.revision() + 1;
         LockEntry entry = LockEntry.waiting(request, ticket, at);
+        if (request.space() == LockSpace.TREES) {
+            checkPaths(entry);
+            entry = trees.placed(entry);
+        }
         boolean free = true;
         for (Bytes queue : wanted) {
             free &= isFree(queue, entry);
@@ -129,6 +142,14 @@ public final class LockTable {
             set(queue, entry);
         }
         return new Grant(ticket, ticket, entry.token(), 1, at.logNanos());
+    }
+
+    private void checkPaths(LockEntry request) {
+        if (trees.ticketsOfOwner(request).size() >= MAX_PATHS) {
+            throw CoordinationException.refused(
+                    Reason.TOO_LARGE,
+                    "the owner has asked for " + MAX_PATHS + " paths of this tree: lock a path above them instead");
+        }
     }
 
     /** Returns the owner's existing request for one of these locks; null if there is none. */
@@ -164,9 +185,19 @@ public final class LockTable {
     /** Checks that the request can join this queue; says whether it can be granted at once. */
     private boolean isFree(Bytes queue, LockEntry request) {
         LockQueue found = queues.get(queue);
+        if (found != null) {
+            checkJoins(found, request);
+        }
+        if (request.space() == LockSpace.TREES) {
+            return trees.isFree(request);
+        }
         if (found == null) {
             return true;
         }
+        return found.next() == null && found.admits(request);
+    }
+
+    private static void checkJoins(LockQueue found, LockEntry request) {
         LockEntry other = found.any();
         if (other != null) {
             checkSameKind(request, other);
@@ -175,7 +206,6 @@ public final class LockTable {
             throw CoordinationException.refused(
                     Reason.OVERLOADED, MAX_REQUESTS + " wait for that already: try again later");
         }
-        return found.next() == null && found.admits(request);
     }
 
     private static void checkSameKind(LockEntry request, LockEntry other) {
@@ -237,7 +267,9 @@ public final class LockTable {
             throw new CoordinationException(
                     Outcome.NOT_DONE,
                     Reason.NOT_HOLDER,
-                    (request.space() == LockSpace.LOCKS ? "lock '" : "the office of '") + request.name()
+                    (request.space() == LockSpace.ELECTIONS
+                                    ? "the office of"
+                                    : request.space().word()) + " '" + request.name()
                             + "' is not held by who asks"
                             + (request.token() == 0 ? "" : " under token " + request.token())
                             + ": " + (holder == null ? "nobody has it" : holder.holder() + " has it"),
@@ -289,6 +321,10 @@ public final class LockTable {
     private void closed(Bytes queue, long until) {
         queues.computeIfAbsent(queue, none -> new LockQueue()).close(until);
         schedule(until, LockKey.delay(queue));
+        String path = LockKey.pathOf(queue);
+        if (path != null) {
+            trees.close(path);
+        }
     }
 
     /**
@@ -308,9 +344,7 @@ public final class LockTable {
                 touched.add(queue);
                 LockQueue found = queues.get(queue);
                 if (LockKey.isDelay(key) && found != null) {
-                    unschedule(found.closedUntil(), key);
-                    found.open();
-                    store.delete(key);
+                    open(queue, found);
                 } else {
                     clear(queue, key);
                 }
@@ -319,14 +353,24 @@ public final class LockTable {
         advance(touched, at);
     }
 
-    /** Grants all requests of these queues that can be granted now. */
+    private void open(Bytes queue, LockQueue found) {
+        unschedule(found.closedUntil(), LockKey.delay(queue));
+        found.open();
+        store.delete(LockKey.delay(queue));
+        String path = LockKey.pathOf(queue);
+        if (path != null) {
+            trees.open(path);
+        }
+    }
+
+    /** Grants all requests of these queues, and of the trees, that can be granted now. */
     private void advance(SortedSet<Bytes> touched, Applied at) {
         long token = store.revision() + 1;
         for (Bytes queue : touched) {
             LockQueue found = queues.get(queue);
             if (found != null) {
                 LockEntry next = found.next();
-                while (next != null && isGrantable(next)) {
+                while (next != null && next.space() != LockSpace.TREES && isGrantable(next)) {
                     setAll(next.granted(token, at));
                     next = found.next();
                 }
@@ -334,6 +378,9 @@ public final class LockTable {
                     queues.remove(queue);
                 }
             }
+        }
+        for (LockEntry next = trees.nextFree(); next != null; next = trees.nextFree()) {
+            setAll(next.granted(token, at));
         }
     }
 
@@ -377,6 +424,9 @@ public final class LockTable {
         found.put(key, entry);
         waits.changed(queue, found, key, entry, !entry.isHeld());
         schedule(entry.dueNanos(), key);
+        if (entry.space() == LockSpace.TREES) {
+            trees.put(entry);
+        }
     }
 
     private @Nullable LockEntry clear(Bytes queue, Bytes key) {
@@ -385,6 +435,9 @@ public final class LockTable {
         if (found != null && gone != null) {
             waits.changed(queue, found, key, gone, false);
             unschedule(gone.dueNanos(), key);
+            if (gone.space() == LockSpace.TREES) {
+                trees.remove(gone);
+            }
             store.delete(key);
         }
         return gone;

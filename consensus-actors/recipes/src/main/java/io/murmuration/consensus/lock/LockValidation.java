@@ -18,6 +18,9 @@ public final class LockValidation {
     /** Maximum bytes of a name. */
     public static final int NAME_BYTES = 256;
 
+    /** Maximum number of parts of a path in a tree. */
+    public static final int DEPTH = 16;
+
     /** Maximum number of locks in one request. */
     public static final int NAMES = 64;
 
@@ -50,6 +53,7 @@ public final class LockValidation {
         checkNanos(request.holdNanos(), "the hold limit");
         checkNanos(request.delayNanos(), "the delay");
         if (request.mode() == LockMode.PERMITS) {
+            require(request.space() != LockSpace.TREES, "a tree has no permits: choose shared or exclusive");
             require(
                     request.limit() >= 1 && request.limit() <= PERMITS,
                     "a semaphore cannot have " + request.limit() + " permits: choose 1 to " + PERMITS);
@@ -99,12 +103,23 @@ public final class LockValidation {
      */
     public static Bytes checkName(LockSpace space, String name) {
         Bytes bytes = Bytes.of(name);
-        String what = "the name of " + (space == LockSpace.LOCKS ? "a lock" : "an election");
+        String what = switch (space) {
+            case LOCKS -> "the name of a lock";
+            case ELECTIONS -> "the name of an election";
+            case TREES -> "the path of a tree lock";
+        };
         require(!bytes.isEmpty(), what + " is empty");
-        checkSize(bytes.size(), NAME_BYTES, what);
+        // Lists and rights name a path with a slash after it.
+        checkSize(bytes.size(), space == LockSpace.TREES ? NAME_BYTES - 1 : NAME_BYTES, what);
         require(
                 name.chars().noneMatch(letter -> letter == '#' || Character.isISOControl(letter)),
                 what + " must not contain # or control characters");
+        if (space == LockSpace.TREES) {
+            require(
+                    !name.startsWith("/") && !name.endsWith("/") && !name.contains("//"),
+                    what + " has an empty part: write it like tenant/7, with single slashes only between its parts");
+            checkSize(depthOf(name), DEPTH, what, "parts");
+        }
         return bytes;
     }
 
@@ -138,6 +153,10 @@ public final class LockValidation {
      */
     public static void checkShown(Bytes value) {
         checkSize(value.size(), VALUE_BYTES, "the value of a candidate");
+    }
+
+    static int depthOf(String path) {
+        return 1 + (int) path.chars().filter(letter -> letter == '/').count();
     }
 
     private static void checkToken(long token) {

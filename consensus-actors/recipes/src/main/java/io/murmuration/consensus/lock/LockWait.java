@@ -1,5 +1,6 @@
 package io.murmuration.consensus.lock;
 
+import io.murmuration.consensus.api.LockSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
  * A request that waits for another one.
  *
  * @param waiter the waiting request
- * @param name of the lock
+ * @param name of the lock; in a tree, the path of the waiter and a slash
  * @param blocker a holder of the lock; if there is none, the request that is next in the queue
  */
 public record LockWait(LockEntry waiter, String name, LockEntry blocker) {
@@ -25,7 +26,7 @@ public record LockWait(LockEntry waiter, String name, LockEntry blocker) {
         TreeMap<String, List<LockEntry>> byName = new TreeMap<>();
         TreeSet<Long> several = new TreeSet<>();
         for (LockEntry entry : requests) {
-            if (entry.names().size() == 1 || several.add(entry.ticket())) {
+            if (entry.space() != LockSpace.TREES && (entry.names().size() == 1 || several.add(entry.ticket()))) {
                 for (String name : entry.names()) {
                     byName.computeIfAbsent(name, none -> new ArrayList<>()).add(entry);
                 }
@@ -36,7 +37,24 @@ public record LockWait(LockEntry waiter, String name, LockEntry blocker) {
             queue.sort((one, other) -> Long.compare(one.ticket(), other.ticket()));
             within(name, queue).forEach(waits::add);
         });
+        inTrees(requests).forEach(waits::add);
         return List.copyOf(waits);
+    }
+
+    /**
+     * Returns the same for the locks on trees among these requests. A request waits for all holders
+     * that exclude it; if there is none, for the oldest request that it is queued behind.
+     */
+    public static Stream<LockWait> inTrees(List<LockEntry> requests) {
+        List<LockEntry> ofTrees = requests.stream()
+                .filter(entry -> entry.space() == LockSpace.TREES)
+                .toList();
+        TreeIndex trees = new TreeIndex();
+        ofTrees.forEach(trees::put);
+        return ofTrees.stream().filter(entry -> !entry.isHeld()).flatMap(waiter -> {
+            String name = LockSpace.TREES.listed(waiter.names().get(0));
+            return trees.blockers(waiter).map(blocker -> new LockWait(waiter, name, blocker));
+        });
     }
 
     /**

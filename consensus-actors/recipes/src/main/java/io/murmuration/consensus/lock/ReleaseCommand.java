@@ -1,5 +1,6 @@
 package io.murmuration.consensus.lock;
 
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Release;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Output;
@@ -18,7 +19,7 @@ public record ReleaseCommand(Release request, LockTable locks) implements StoreC
 
     @Override
     public int level() {
-        return FeatureLevel.LOCKS;
+        return request.space() == LockSpace.TREES ? FeatureLevel.TREE_LOCKS : FeatureLevel.LOCKS;
     }
 
     @Override

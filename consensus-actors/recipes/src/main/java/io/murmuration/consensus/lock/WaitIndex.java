@@ -42,13 +42,15 @@ final class WaitIndex {
      */
     void changed(Bytes queue, LockQueue requests, Bytes key, LockEntry entry, boolean waits) {
         boolean neverWaited = entry.token() == entry.ticket();
-        if (neverWaited || entry.space() != LockSpace.LOCKS || entry.mode() == LockMode.PERMITS) {
+        if (neverWaited || entry.space() == LockSpace.ELECTIONS || entry.mode() == LockMode.PERMITS) {
             return;
         }
         Place place = new Place(OwnerId.of(entry), entry.ticket());
         if (waits) {
             byOwner.put(place, entry);
-            contended.put(queue, requests);
+            if (entry.space() == LockSpace.LOCKS) {
+                contended.put(queue, requests);
+            }
             if (entry.names().size() > 1) {
                 several.put(key, entry);
             }
@@ -89,7 +91,7 @@ final class WaitIndex {
         return effort;
     }
 
-    /** Returns the queues in which a request waits, by their keys. */
+    /** Returns the queues in which a request waits, by their keys; without those of trees. */
     SortedMap<Bytes, LockQueue> contended() {
         return contended;
     }

@@ -1,11 +1,13 @@
 package io.murmuration.consensus.lock;
 
+import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.LockMode;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.LockState;
 import io.murmuration.consensus.format.FormatList;
+import io.murmuration.consensus.machine.Applied;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -73,12 +75,17 @@ class LockFormatsTest {
             0,
             Bytes.of("shown to all"));
 
+    private static final LockEntry PASSING = LockEntry.waiting(
+                    Acquire.tree("tenant/7", LockMode.SHARED, 0x5e55, Bytes.of("owner")), 0x1c, new Applied(1, 2, 3, 4))
+            .withValue(Bytes.wrap(new byte[] {0, 0, 0, 0, 0, 0, 0, 0x1b}));
+
     @TestFactory
     Stream<DynamicTest> queuesAreStoredAsReleasedVersionsDo() {
         FormatList list = FormatList.stored("lock");
         request("lock that is held with another", HELD, list);
         request("permits that are waited for", WAITING, list);
         request("office that is held", CANDIDATE, list);
+        request("request in a tree that passes another", PASSING, list);
         return list.format(
                         "delay",
                         12L,

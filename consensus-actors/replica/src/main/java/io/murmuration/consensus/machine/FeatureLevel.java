@@ -85,8 +85,11 @@ public final class FeatureLevel {
     /** The tree of nodes for clients of ZooKeeper. */
     public static final int TREE = 14;
 
+    /** Locks on the paths of a tree. */
+    public static final int TREE_LOCKS = 15;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = TREE;
+    public static final int NEWEST = TREE_LOCKS;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

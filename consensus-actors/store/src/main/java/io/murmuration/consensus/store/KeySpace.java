@@ -3,6 +3,7 @@ package io.murmuration.consensus.store;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
@@ -51,7 +52,7 @@ final class KeySpace implements History {
     private boolean changing;
     private long liveBytes;
     private long counterBytes;
-    private long lockKeys;
+    private long lockBytes;
     private long boundKeys;
     private long boundKeyBytes;
     private long historyBytes;
@@ -156,9 +157,9 @@ final class KeySpace implements History {
         return usage;
     }
 
-    /** Returns the number of keys of locks and elections. */
-    long lockKeys() {
-        return lockKeys;
+    /** Returns the heap that locks and elections take in addition to their keys. */
+    long lockBytes() {
+        return lockBytes;
     }
 
     /** Returns the number of keys that are bound to a session. */
@@ -407,7 +408,7 @@ final class KeySpace implements History {
         liveBytes += bytes;
         usage.count(key, version.valueBytes(), version.session, sign);
         if (LockKey.isOurs(key)) {
-            lockKeys += sign;
+            lockBytes += sign * AcquireCommand.requestBytes(key);
         }
     }
 

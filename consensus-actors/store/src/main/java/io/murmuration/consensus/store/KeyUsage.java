@@ -77,7 +77,8 @@ final class KeyUsage {
     void count(Bytes key, int valueBytes, long session, int sign) {
         Reserve reserve = reserveOf(key, valueBytes, session);
         if (reserve != Reserve.NONE) {
-            long request = reserve == Reserve.LOCKS || reserve == Reserve.ELECTIONS ? AcquireCommand.REQUEST_BYTES : 0;
+            long request =
+                    reserve == Reserve.LOCKS || reserve == Reserve.ELECTIONS ? AcquireCommand.requestBytes(key) : 0;
             reserved[reserve.ordinal()] += sign * (Growth.ofKey(key.size(), valueBytes, session != 0) + request);
         } else if (QueueKey.isOurs(key)) {
             queues.merge(

@@ -125,7 +125,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.COMPACT -> new CompactCommand(in, keys);
             case StoreCodec.BOUNDS -> new BoundsCommand(in, keys);
             case StoreCodec.CLAIM -> new ClaimCommand(in, this);
-            case LockMessages.ACQUIRE -> new AcquireCommand(in, locks);
+            case LockMessages.ACQUIRE, LockMessages.ACQUIRE_IN_TREE -> new AcquireCommand(in, locks);
             case LockMessages.RELEASE -> new ReleaseCommand(in, locks);
             case LockMessages.PROCLAIM -> new ProclaimCommand(in, locks);
             case ConfigCodec.PUBLISH -> new PublishCommand(in, recipeKeys());

@@ -1,7 +1,6 @@
 package io.murmuration.consensus.store;
 
 import io.murmuration.consensus.api.CoordinationException;
-import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
 import io.murmuration.consensus.machine.Reserve;
@@ -45,7 +44,7 @@ final class StoreFootprint implements HeapEstimate {
         long ofKeys = keys.countsPacked()
                 ? keys.heapBytes()
                 : keys.liveBytes() + keys.liveKeys() * Growth.KEY_BYTES + keys.boundKeys() * Growth.BOUND_BYTES;
-        return ofKeys + keys.lockKeys() * AcquireCommand.REQUEST_BYTES;
+        return ofKeys + keys.lockBytes();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.murmuration.consensus.api.Compare.Target;
 import io.murmuration.consensus.api.ConfigEdit;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.LockMode;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Proclaim;
@@ -99,6 +100,12 @@ class StoreFormatsTest {
                         request,
                         LockMessages::encode,
                         in -> new AcquireCommand(in, store.locks()).request()));
+        command(
+                "request in a tree",
+                LockMessages.ACQUIRE_IN_TREE,
+                Acquire.tree("tenant/7", LockMode.SHARED, 5, OWNER),
+                LockMessages::encode,
+                in -> new AcquireCommand(in, store.locks()).request());
         Release release = new Release(LockSpace.LOCKS, "lock", 5, OWNER, 6);
         command(
                 "release",

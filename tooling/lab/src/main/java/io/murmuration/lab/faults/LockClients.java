@@ -211,7 +211,7 @@ final class LockClients implements AutoCloseable {
     /** Returns the number of entries in all queues; -1 without an answer. */
     static long queued(ClientNode client) {
         long count = 0;
-        for (LockSpace space : LockSpace.values()) {
+        for (LockSpace space : List.of(LockSpace.LOCKS, LockSpace.ELECTIONS)) {
             Bytes prefix = space.prefix();
             try {
                 count += client.coordination()

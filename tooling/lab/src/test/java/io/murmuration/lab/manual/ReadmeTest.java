@@ -59,6 +59,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -175,6 +176,22 @@ class ReadmeTest {
                 locks.all("alice", "bob")); // both or none
     }
     // end::locks
+
+    // tag::tree-locks
+    static void changeOrder(Locks locks, int tenant, int order, LongConsumer change) throws InterruptedException {
+        Lock one = locks.tree("tenant/" + tenant + "/orders/" + order).write();
+        try (Held held = one.acquire(Duration.ofSeconds(10))) {
+            change.accept(held.token());
+        }
+    }
+
+    static void exportTenant(Locks locks, int tenant, LongConsumer export) throws InterruptedException {
+        Lock all = locks.tree("tenant/" + tenant).read();
+        try (Held held = all.acquire(Duration.ofMinutes(1))) {
+            export.accept(held.token());
+        }
+    }
+    // end::tree-locks
 
     // tag::config
     static CompletionStage<Optional<ConfigDocument>> configure(ActorSystem<?> system, Consumer<ConfigEvent> out) {
@@ -352,6 +369,10 @@ class ReadmeTest {
                         .map(lock -> get(lock.tryAcquire()).isPresent()))
                 .as("what another has beside them")
                 .containsExactly(true, true, false);
+        List<Long> tokens = new ArrayList<>();
+        changeOrder(coordination.locks(), 7, 12, tokens::add);
+        exportTenant(coordination.locks(), 7, tokens::add);
+        assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
         assertThat(get(count(alone))).isEqualTo(42);
         BlockingQueue<ConfigEvent> told = new LinkedBlockingQueue<>();
         assertThat(get(configure(alone, told::add)).orElseThrow().text()).isEqualTo("max=3");

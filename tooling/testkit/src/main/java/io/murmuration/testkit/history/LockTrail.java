@@ -33,9 +33,9 @@ public final class LockTrail {
 
     private final List<LockFact> facts = new ArrayList<>();
 
-    /** Returns whether a key belongs to locks. */
+    /** Returns whether a key belongs to locks. Those on trees have other rules, and do not. */
     public static boolean isOfLocks(Bytes key) {
-        return key.startsWith(LockSpace.LOCKS.prefix()) || key.startsWith(LockSpace.ELECTIONS.prefix());
+        return LockKey.isOurs(key) && !LockKey.isOfTree(key);
     }
 
     /**

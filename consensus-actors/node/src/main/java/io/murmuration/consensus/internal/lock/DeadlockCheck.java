@@ -71,7 +71,11 @@ public final class DeadlockCheck {
     }
 
     private static boolean isChecked(Acquire request) {
-        return request.space() == LockSpace.LOCKS && request.mode() != LockMode.PERMITS;
+        return request.space() != LockSpace.ELECTIONS && request.mode() != LockMode.PERMITS;
+    }
+
+    private static Stream<String> listed(Acquire request) {
+        return request.names().stream().map(request.space()::listed);
     }
 
     /** Called when a request has joined the queue. */
@@ -143,7 +147,8 @@ public final class DeadlockCheck {
             if (call.failsOnDeadlock() && call.acquisition().ticket() == ticket) {
                 call.withdraw(CoordinationException.refused(
                         Reason.DEADLOCK,
-                        "lock '" + String.join("' and '", call.request().names())
+                        call.request().space().word() + " '"
+                                + String.join("' and '", call.request().names())
                                 + "' was not acquired: release the locks of this owner, then try again; deadlock: "
                                 + found.describe()));
                 // Its other requests may be in circles of their own.
@@ -161,8 +166,12 @@ public final class DeadlockCheck {
     /** Checks a request of an application that waits by itself, which has joined the queue. */
     public void submitted(Acquire request, long ticket) {
         if (isChecked(request)) {
-            DeadlockQuery query =
-                    new DeadlockQuery(request.session(), request.owner(), ticket, ticket, request.names());
+            DeadlockQuery query = new DeadlockQuery(
+                    request.session(),
+                    request.owner(),
+                    ticket,
+                    ticket,
+                    listed(request).toList());
             client.runAfter(DELAY, () -> ask(query, () -> false, DeadlockCheck::log));
         }
     }
@@ -181,7 +190,7 @@ public final class DeadlockCheck {
     /** Returns a query that shows the owner's own locks, which its user has the right to. */
     private static DeadlockQuery query(Owner owner, LockRequest first, long ticket, long revision) {
         List<String> own = Stream.concat(Stream.of(first), Stream.concat(owner.held.stream(), owner.waiting.stream()))
-                .flatMap(call -> call.request().names().stream())
+                .flatMap(call -> listed(call.request()))
                 .distinct()
                 .limit(DeadlockQuery.MAX_SHOWN)
                 .toList();

@@ -1,9 +1,10 @@
 package io.murmuration.consensus.internal.lock;
 
 import io.murmuration.consensus.api.Acquire;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockMode;
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
-import io.murmuration.consensus.api.RangeResult;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.lock.LockEntry;
@@ -22,6 +23,7 @@ public final class HolderSearch {
     static final Duration PATIENCE = Duration.ofMillis(300);
 
     private static final int HOLDERS_MAX = 3;
+    private static final int BELOW_MAX = 100;
 
     private static final String SAME_SESSION = "; another owner in this same session has it: each thread and each "
             + "Locks object is an owner of its own, so use Locks.as(name) if they are meant to be one";
@@ -34,6 +36,9 @@ public final class HolderSearch {
      * store does not answer at once.
      */
     public static CompletionStage<String> holders(GroupClient client, Acquire wanted) {
+        if (wanted.space() == LockSpace.TREES) {
+            return inTree(client, wanted);
+        }
         CompletionStage<String> all = CompletableFuture.completedStage("");
         for (String name : wanted.names()) {
             CompletionStage<String> one = holders(client, wanted, name);
@@ -43,18 +48,51 @@ public final class HolderSearch {
     }
 
     private static CompletionStage<String> holders(GroupClient client, Acquire wanted, String name) {
-        Op.Range requests = Op.Range.of(LockKey.requests(wanted.space(), name)).withLimit(HOLDERS_MAX);
-        return client.within(PATIENCE)
-                .query(ReadMode.LINEARIZABLE, () -> StoreCodec.encode(requests), StoreCodec::decodeRange)
-                .thenApply(found -> describe(wanted, name, found));
+        return held(
+                        client,
+                        wanted,
+                        Op.Range.of(LockKey.requests(wanted.space(), name)).withLimit(HOLDERS_MAX))
+                .thenApply(held -> describe(wanted, name, held));
     }
 
-    private static String describe(Acquire wanted, String name, RangeResult found) {
-        List<LockEntry> held = found.entries().stream()
-                .filter(entry -> LockKey.of(entry.key()) != null)
-                .map(LockEntry::of)
-                .filter(LockEntry::isHeld)
-                .toList();
+    /** Looks at each path above the wanted one, and at the first keys from it down. */
+    private static CompletionStage<String> inTree(GroupClient client, Acquire wanted) {
+        String path = wanted.names().get(0);
+        KeyRange below = KeyRange.prefix(LockSpace.LOCKS.queue(LockSpace.TREES.listed(path)));
+        CompletionStage<String> all = inTree(client, wanted, Op.Range.of(below).withLimit(BELOW_MAX));
+        for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            KeyRange above = LockKey.requests(LockSpace.TREES, path.substring(0, slash));
+            // The user may have no right to it.
+            CompletionStage<String> one = inTree(
+                            client, wanted, Op.Range.of(above).withLimit(HOLDERS_MAX))
+                    .exceptionally(refused -> "");
+            all = all.thenCombine(one, (first, second) -> first.isEmpty() ? second : first);
+        }
+        return all;
+    }
+
+    private static CompletionStage<String> inTree(GroupClient client, Acquire wanted, Op.Range keys) {
+        return held(client, wanted, keys)
+                .thenApply(held -> held.stream()
+                        .filter(other -> wanted.mode() == LockMode.EXCLUSIVE || other.mode() == LockMode.EXCLUSIVE)
+                        .filter(other -> other.session() != wanted.session()
+                                || !other.owner().equals(wanted.owner()))
+                        .findFirst()
+                        .map(other -> describe(wanted, other.names().get(0), List.of(other)))
+                        .orElse(""));
+    }
+
+    private static CompletionStage<List<LockEntry>> held(GroupClient client, Acquire wanted, Op.Range keys) {
+        return client.within(PATIENCE)
+                .query(ReadMode.LINEARIZABLE, () -> StoreCodec.encode(keys), StoreCodec::decodeRange)
+                .thenApply(found -> found.entries().stream()
+                        .filter(entry -> LockKey.of(entry.key()) != null)
+                        .map(LockEntry::of)
+                        .filter(entry -> entry.isHeld() && entry.space() == wanted.space())
+                        .toList());
+    }
+
+    private static String describe(Acquire wanted, String name, List<LockEntry> held) {
         if (held.isEmpty()) {
             return "";
         }

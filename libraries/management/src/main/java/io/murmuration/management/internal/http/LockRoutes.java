@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The routes of locks. Clients that renew a lease over HTTP can acquire locks under it, and all
@@ -136,8 +137,9 @@ final class LockRoutes {
             WaitWriter writer = new WaitWriter(json);
             pages.forEach(writer::add);
             writer.end();
+            writer.write(LockWait.inTrees(writer.ofTrees));
             json.writeEndArray();
-            if (writer.left == 0) {
+            if (writer.left == 0 || writer.ofTrees.size() == MAX_WAITS) {
                 json.writeBooleanField("more", true);
             }
         });
@@ -169,11 +171,12 @@ final class LockRoutes {
         return json;
     }
 
-    /** Writes the waits of each lock when all its requests have been read. */
+    /** Writes the waits of each lock when all its requests have been read. Trees come last. */
     private static final class WaitWriter {
 
         private final JsonGenerator json;
         private final List<LockEntry> queue = new ArrayList<>();
+        private final List<LockEntry> ofTrees = new ArrayList<>();
         private String name = "";
         private int left = MAX_WAITS;
 
@@ -186,6 +189,12 @@ final class LockRoutes {
             if (key == null || left == 0) {
                 return;
             }
+            if (key.space() == LockSpace.TREES) {
+                if (ofTrees.size() < MAX_WAITS) {
+                    ofTrees.add(LockEntry.of(found));
+                }
+                return;
+            }
             if (!key.name().equals(name)) {
                 end();
                 name = key.name();
@@ -196,7 +205,12 @@ final class LockRoutes {
         }
 
         void end() throws IOException {
-            Iterator<LockWait> waits = LockWait.within(name, queue).iterator();
+            write(LockWait.within(name, queue));
+            queue.clear();
+        }
+
+        void write(Stream<LockWait> pairs) throws IOException {
+            Iterator<LockWait> waits = pairs.iterator();
             for (; left > 0 && waits.hasNext(); left--) {
                 LockWait wait = waits.next();
                 ObjectNode each = object().put("name", wait.name());
@@ -204,16 +218,16 @@ final class LockRoutes {
                 each.set("blocker", entry(wait.blocker()));
                 json.writeTree(each);
             }
-            queue.clear();
         }
     }
 
     private static ObjectNode entry(LockEntry entry) {
         ObjectNode json = object();
         ArrayNode names = json.putArray("names");
-        entry.names().forEach(names::add);
+        entry.names().forEach(name -> names.add(entry.space().listed(name)));
+        String mode = entry.mode().name().toLowerCase(Locale.ROOT);
         json.put("state", entry.state().name().toLowerCase(Locale.ROOT))
-                .put("mode", entry.mode().name().toLowerCase(Locale.ROOT))
+                .put("mode", entry.space() == LockSpace.TREES ? "tree-" + mode : mode)
                 .put("holder", entry.node())
                 .put("session", StoreJson.hex(entry.session()))
                 .put("ticket", entry.ticket())

@@ -11,6 +11,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.ConfigOrigin;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.LockMode;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
@@ -74,6 +75,8 @@ class ListingTest {
             NODE.ask(200, "POST", "/elections?name=report" + by, "");
             NODE.ask(200, "POST", "/elections?name=sweep" + by, "");
             NODE.ask(200, "POST", "/locks?name=row&wait" + by, "");
+            String path = owner.equals("a") ? "row/1" : "row";
+            MemoryNode.get(coordination.locks().submit(Acquire.tree(path, LockMode.EXCLUSIVE, lease, Bytes.of(owner))));
             NODE.ask(200, "POST", "/config", "{\"edits\":[{\"name\":\"" + owner + "\",\"content\":\"max=7\"}]}");
         }
         for (String instance : List.of("shop&port=1", "shop&port=2", "shop&port=3", "web&port=1")) {
@@ -124,6 +127,8 @@ class ListingTest {
         "/elections?name=report, waiting",
         "/locks, waiting",
         "/locks/waits, blocker",
+        "/locks?name=row/1/, '\"names\":[\"row/1/\"],\"state\":\"held\",\"mode\":\"tree-exclusive\"'",
+        "/locks/waits, '\"blocker\":{\"names\":[\"row/1/\"]'",
         "/services, web",
         "/services?name=shop, 10.0.0.1:3"
     })

@@ -1,0 +1,70 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Held;
+import io.murmuration.consensus.Locks;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+@MurmurationTest(nodes = 3)
+class TreeLocksTest {
+
+    private static final Duration SHORT = Duration.ofMillis(500);
+
+    @Test
+    void aReaderOfATreeGetsItWhenTheNodeOfAWriterBelowHasCrashed(Cluster cluster) {
+        Held orders = cluster.await(cluster.node(1)
+                .coordination()
+                .locks()
+                .tree("tenant/7/orders")
+                .write()
+                .acquireAsync());
+        Coordination other = cluster.node(2).coordination();
+        CompletableFuture<Held> export =
+                other.locks().tree("tenant/7").read().acquireAsync().toCompletableFuture();
+        cluster.await(other.locks().tree("tenant/8").write().acquireAsync());
+        cluster.time().advance(SHORT);
+        assertThat(export).isNotDone();
+        assertThat(cluster.await(other.locks().list("tenant/7/"))).hasSize(2);
+
+        cluster.faults().crash(cluster.node(1));
+
+        assertThat(cluster.await(export).token()).isGreaterThan(orders.token());
+        cluster.await(export.join().release());
+        assertThat(cluster.await(other.locks().list("tenant/7/"))).isEmpty();
+    }
+
+    @Test
+    void aLateRequestNamesTheHolderAboveOrBelowIt(Cluster cluster) {
+        Coordination node = cluster.node(1).coordination();
+        cluster.await(node.locks().tree("a/b").write().acquireAsync());
+
+        for (String path : new String[] {"a", "a/b/c"}) {
+            assertThatThrownBy(
+                            () -> cluster.await(node.locks().tree(path).read().acquireAsync(SHORT)))
+                    .hasMessageContaining("tree lock '" + path + "' was not acquired within 500 ms: 'a/b' is held by");
+        }
+    }
+
+    @Test
+    void aRequestThatClosesACircleThroughATreeAndANameFails(Cluster cluster) {
+        Locks one = cluster.node(1).coordination().locks().as("one");
+        Locks two = cluster.node(2).coordination().locks().as("two");
+        cluster.await(one.tree("a/b").write().acquireAsync());
+        Held name = cluster.await(two.lock("name").acquireAsync());
+        CompletableFuture<Held> first = one.lock("name").acquireAsync().toCompletableFuture();
+        cluster.time().advance(SHORT);
+
+        assertThatThrownBy(() ->
+                        cluster.await(two.tree("a").read().failOnDeadlock().acquireAsync()))
+                .hasMessageContaining("(owner two) waits for 'a/', held by")
+                .hasMessageContaining("(owner one) waits for 'name', held by");
+        name.close();
+        assertThat(cluster.await(first).isValid()).isTrue();
+    }
+}
