@@ -16,10 +16,11 @@ import java.util.TreeSet;
 final class DefinedInstances {
 
     private static final Config DEFAULTS =
-            ConfigFactory.parseString("id = \"\", address = \"\", metadata {}, checks = []");
+            ConfigFactory.parseString("id = \"\", address = \"\", metadata {}, tags = [], checks = []");
     private static final Config CHECK_DEFAULTS = ConfigFactory.parseString(
             "every = 10 s, timeout = 5 s, up = 2, down = 3, ca = \"\", name = \"\", verify = on");
-    private static final SortedSet<String> KEYS = SettingsReader.keys("id", "address", "port", "metadata", "checks");
+    private static final SortedSet<String> KEYS =
+            SettingsReader.keys("id", "address", "port", "metadata", "tags", "checks");
     private static final SortedSet<String> CHECK_KEYS = SettingsReader.keys(
             "http", "https", "ca", "name", "verify", "tcp", "script", "alias", "every", "timeout", "up", "down");
 
@@ -44,7 +45,8 @@ final class DefinedInstances {
                         read.text("address"),
                         read.wholeNumber("port"),
                         read.textsByKey("metadata"),
-                        checks));
+                        checks,
+                        read.texts("tags")));
             } catch (ConfigException e) {
                 throw new IllegalArgumentException(
                         path + " must be a block such as { port = 8080, checks = [{ http = \"/health\" }] }", e);

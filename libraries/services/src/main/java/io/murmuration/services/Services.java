@@ -431,7 +431,7 @@ public final class Services implements Extension {
         String name = ServiceDefinition.checkedName(service);
         Coordination.get(system)
                 .singleton(SingletonWorker.of(
-                        "service-check-" + name,
+                        SyntheticActor.workerName(name),
                         SyntheticActor.Command.class,
                         token -> SyntheticActor.create(this, name, thresholds, check)));
     }

@@ -42,6 +42,13 @@ class ServicesSettingsTest {
     }
 
     @Test
+    void anInstanceMayHaveTagsAnyNameAndNoPort() {
+        assertThat(settings("murmuration.services.instances { \"Web App.v2\" { port = 0, tags = [b, \"a=1\"] } }")
+                        .instances())
+                .containsExactly(ServiceDefinition.of("Web App.v2", 0).tagged("b", "a=1"));
+    }
+
+    @Test
     void aCheckOverHttpsSaysWhichCertificatesItAccepts() {
         assertThat(settings("""
                         murmuration.services.instances.billing { port = 8443, checks = [

@@ -401,10 +401,24 @@ class ServicesTest {
                         && views.get(views.size() - 1).instances().size() == 1);
         assertThatThrownBy(() -> cluster.await(AskPattern.<ServicesCommand, List<ServiceInstance>>askWithStatus(
                         services(node).manager(),
-                        replyTo -> new ServicesCommand.Find("No Name", replyTo),
+                        replyTo -> new ServicesCommand.Find("no/name", replyTo),
                         Duration.ofSeconds(10),
                         node.system().scheduler())))
-                .hasMessageContaining("'No Name'");
+                .hasMessageContaining("'no/name'");
+    }
+
+    @Test
+    void servicesOfAnyNameAreCheckedAndKeepTheirTags(Cluster cluster) {
+        Services services = services(cluster.node(1));
+        for (String name : List.of("Web_App", "caf\u00e9 50%?", "C# shop", "\u5e97".repeat(128))) {
+            services.checkExternal(name, Duration.ofSeconds(5), instance -> {});
+            ServiceDefinition tagged =
+                    ServiceDefinition.of(name, 0).at("10.0.0.9").tagged("b", "a");
+            cluster.await(services.registerExternal(tagged, Health.CRITICAL, 0));
+
+            cluster.await(name, () -> cluster.await(services.find(name)).size() == 1);
+            assertThat(cluster.await(services.find(name)).get(0).tags()).containsExactly("b", "a");
+        }
     }
 
     @Test

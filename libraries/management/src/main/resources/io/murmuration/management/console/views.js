@@ -226,7 +226,7 @@ export class Services {
   constructor(parameters) {
     this.name = parameters.get('name');
     this.table = this.name
-      ? new Table('', 'Instance', 'Health', 'In rotation', 'Address', 'Node', 'Reason')
+      ? new Table('', 'Instance', 'Health', 'In rotation', 'Address', 'Node', 'Reason', 'Tags')
       : new Table('', 'Service', 'Health', '#In rotation', '#Instances');
     this.search = new Search(this.name ? 'Instances that contain' : 'Services that contain', this.table);
     this.element = element('div', {}, element('h2', {}, this.name ? `Service ${this.name}` : 'Services'),
@@ -238,8 +238,10 @@ export class Services {
       const {instances} = await get('/services', {name: this.name});
       const used = instances.filter((each) => each.in_rotation).length;
       this.search.show(`${used.toLocaleString('en')} ${used === 1 ? 'gets' : 'get'} requests`, instances.map((each) => {
-        const values = [each.id, each.health, each.in_rotation ? 'yes' : 'no', `${each.address}:${each.port}`,
-          each.node, each.maintenance ? `in maintenance: ${each.maintenance}` : each.reason];
+        const host = each.address.includes(':') ? `[${each.address}]` : each.address;
+        const values = [each.id, each.health, each.in_rotation ? 'yes' : 'no',
+          each.port ? `${host}:${each.port}` : each.address, each.node,
+          each.maintenance ? `in maintenance: ${each.maintenance}` : each.reason, each.tags.join(', ')];
         return {key: each.id, values, cells: () => values.with(1, state(HEALTH[each.health], each.health))};
       }));
     } else {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /**
  * What is registered: where a program offers a service, and how its health is checked.
  *
- * @param service name of the service: 1 to 128 characters, without slashes and control characters. DNS
- *     finds names of up to 63 letters, digits and hyphens
+ * @param service name of the service: 1 to 128 characters, without slashes and control
+ *     characters. DNS finds names of up to 63 letters, digits and hyphens
  * @param id distinguishes instances of the service, 1 to 128 visible ASCII characters; empty = made
  *     of the node's name, or of the address, and the port
  * @param address a host name or IP address; empty = that of the node which registers it

@@ -29,8 +29,8 @@ public final class InstanceCodec {
     /**
      * What a value holds.
      *
-     * @param details what Consul's port keeps beside an instance, such as its single checks; usually
-     *     empty
+     * @param details what Consul's port keeps beside an instance, such as its single checks;
+     *     usually empty
      */
     public record Stored(ServiceInstance instance, Bytes details) {}
 

@@ -14,12 +14,14 @@ import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.health.DampedInstances;
 import io.murmuration.services.health.HealthTracker;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * reports what has changed. Runs on one node at a time.
  */
 public final class SyntheticActor extends AbstractBehavior<SyntheticActor.Command> {
+
+    /** The most bytes of a service's name that become part of the name of its worker. */
+    private static final int NAME_BYTES = 128;
 
     /** A message to this actor. */
     public sealed interface Command {}
@@ -153,5 +158,13 @@ public final class SyntheticActor extends AbstractBehavior<SyntheticActor.Comman
         Duration pause = thresholds.interval();
         getContext().scheduleOnce(pause, getContext().getSelf(), new Begin());
         return this;
+    }
+
+    /** Returns the name of the worker for a service, also for one whose name no worker can have. */
+    public static String workerName(String service) {
+        byte[] name = service.getBytes(StandardCharsets.UTF_8);
+        return service.contains("#") || name.length > NAME_BYTES
+                ? "service-check/" + UUID.nameUUIDFromBytes(name)
+                : "service-check-" + service;
     }
 }

@@ -59,6 +59,23 @@ class PendingWritesTest {
     }
 
     @Test
+    void largeValuesAreSpreadOverTransactionsAndNoneIsLost() {
+        Bytes large = Bytes.wrap(new byte[20 << 10]);
+        for (int i = 0; i < 60; i++) {
+            writes.urgent(bytes(i), large, null);
+        }
+
+        // The 26th value is the one that passes 512 KiB.
+        for (int expected : List.of(26, 26, 8)) {
+            assertThat(writes.waitNanos(0)).isZero();
+            List<PendingWrites.Write> batch = writes.take(0, SPACING);
+            assertThat(batch).hasSize(expected);
+            writes.written(batch);
+        }
+        assertThat(writes.size()).isZero();
+    }
+
+    @Test
     void whatFailedIsWrittenAgainLaterUnlessItWasReplaced() {
         AtomicBoolean written = new AtomicBoolean();
         for (int i = 0; i < 200; i++) {

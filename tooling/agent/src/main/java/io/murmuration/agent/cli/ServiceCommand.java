@@ -31,7 +31,7 @@ final class ServiceCommand {
     /** What an instance is registered with. */
     static final class Definition {
 
-        @Option(names = "--port", required = true, paramLabel = "PORT", description = "Its port.")
+        @Option(names = "--port", required = true, paramLabel = "PORT", description = "Its port; 0 if it has none.")
         private int port;
 
         @Option(
@@ -45,6 +45,13 @@ final class ServiceCommand {
 
         @Option(names = "--meta", paramLabel = "KEY=VALUE", description = "Metadata for clients. Repeatable.")
         private Map<String, String> metadata = new LinkedHashMap<>();
+
+        @Option(names = "--tag", paramLabel = "TEXT", description = "A tag, by which tools select it. Repeatable.")
+        private List<String> tags = new ArrayList<>();
+
+        boolean hasPort() {
+            return port != 0;
+        }
 
         String port() {
             return Integer.toString(port);
@@ -61,6 +68,7 @@ final class ServiceCommand {
                     .with("address", address)
                     .with("id", id);
             metadata.forEach((key, value) -> path.with("meta", key + "=" + value));
+            tags.forEach(tag -> path.with("tag", tag));
             return path;
         }
     }
@@ -114,15 +122,18 @@ final class ServiceCommand {
     }
 
     private static List<String> table(JsonNode answer) {
-        TextTable table = new TextTable("INSTANCE", "ADDRESS", "HEALTH", "ROTATION", "REASON", "METADATA");
+        TextTable table = new TextTable("INSTANCE", "ADDRESS", "HEALTH", "ROTATION", "REASON", "METADATA", "TAGS");
         for (JsonNode instance : answer.path("instances")) {
+            List<String> tags = new ArrayList<>();
+            instance.path("tags").forEach(tag -> tags.add(tag.asText()));
             table.add(
                     instance.path("id").asText(),
                     address(instance),
                     instance.path("health").asText(),
                     instance.path("in_rotation").asBoolean() ? "in" : "out",
                     reason(instance),
-                    MembersText.tags(instance.path("metadata")));
+                    MembersText.tags(instance.path("metadata")),
+                    String.join(",", tags));
         }
         return new ArrayList<>(table.lines());
     }
@@ -138,8 +149,8 @@ final class ServiceCommand {
 
     static String address(JsonNode instance) {
         String host = instance.path("address").asText();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":"
-                + instance.path("port").asText();
+        int port = instance.path("port").asInt();
+        return port == 0 ? host : (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
     }
 
     /** Registers an instance on behalf of a program. */

@@ -84,6 +84,8 @@ final class ServiceRun extends NodeCommandOptions {
             throw usage("give the program to run: murmuration service run NAME --port PORT -- PROGRAM");
         } else if (ttl.toMillis() < 1_000) {
             throw usage("--ttl must be 1s or more, not " + TimeSpan.show(ttl.toMillis()));
+        } else if (!definition.hasPort() && (http != null || https != null || tcp)) {
+            throw usage("an instance without a port cannot have an HTTP or TCP check");
         }
         try {
             if (http != null) {

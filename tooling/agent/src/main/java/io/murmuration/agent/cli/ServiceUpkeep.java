@@ -210,6 +210,9 @@ final class ServiceUpkeep implements AutoCloseable {
 
     private void refuseIfRunning(JsonNode there) {
         ServiceInstance other = instance(there, Health.PASSING);
+        if (other.port() == 0) {
+            return; // nothing tells whether its program runs
+        }
         Check port = Check.tcp().within(Duration.ofSeconds(1));
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             if (attempt > 0) {
@@ -379,7 +382,8 @@ final class ServiceUpkeep implements AutoCloseable {
                     listener.problem("'" + movedId + "' is kept by the node at " + client.address() + " now");
                 }
             } catch (CommandFailure failure) {
-                if (!failure.reason().equals("malformed")) {
+                // A node that does not know tags could not register the instance again.
+                if (!failure.reason().equals("malformed") || registration.contains("&tag=")) {
                     throw failure;
                 }
                 // A node of an earlier release: it registers the instance under an id of its own.

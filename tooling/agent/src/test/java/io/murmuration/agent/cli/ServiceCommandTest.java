@@ -120,6 +120,34 @@ class ServiceCommandTest {
     }
 
     @Test
+    void anInstanceMayHaveTagsAnyNameAndNoPort() {
+        String name = "Web_App & Co+";
+        run(
+                "service",
+                "register",
+                name,
+                "--port",
+                "0",
+                "--address",
+                "10.0.0.9",
+                "--tag",
+                "a=1&b",
+                "--tag",
+                "two\nlines");
+
+        assertThat(run("service", "show", name).out())
+                .contains("TAGS", "a=1&b,two")
+                .hasLineCount(2);
+        assertThat(run("service", "watch", name, "--once").out()).isEqualTo("10.0.0.9");
+        assertThat(run("service", "run", name, "--port", "0", "--tag", "a", "--", "true")
+                        .exitCode())
+                .isZero();
+        assertThat(run("service", "run", name, "--port", "0", "--check-tcp", "--", "true")
+                        .exitCode())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
     void badInputIsRefusedBeforeTheProgramRuns() {
         Path trace = folder.resolve("trace");
         Outcome refused = run("service", "run", "not/a-name", "--port", "1", "--", "touch", trace.toString());

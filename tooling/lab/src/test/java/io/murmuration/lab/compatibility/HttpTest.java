@@ -306,11 +306,12 @@ class HttpTest {
     private static void askForServices(HttpAnswers http) {
         String service = "/services?name=billing";
         String instance = service + "&port=9001&id=one";
-        String id = http.ask("POST", instance + "&address=127.0.0.1&meta=zone=b&health=passing")
+        String id = http.ask("POST", instance + "&address=127.0.0.1&meta=zone=b&health=passing&tag=blue")
                 .path("id")
                 .asText();
         http.ask("POST", instance + "&address=127.0.0.1&if_absent");
         http.ask("GET", "/services");
+        http.ask("GET", "/services/prometheus?name=billing&tag=blue");
         http.ask("GET", service);
         http.ask("PUT", service + "&health=warning&reason=slow&id=" + id);
         // The first watch reads the store. Later ones begin with this node's copy, which may lag.

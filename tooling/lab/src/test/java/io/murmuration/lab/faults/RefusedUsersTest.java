@@ -136,6 +136,10 @@ class RefusedUsersTest extends ThreeSecuredNodes {
         assertThat(ann.ask("POST", "/services?name=web&address=10.0.0.7&port=80", Map.of())
                         .status())
                 .isEqualTo(200);
+        assertThat(List.of("?name=web", "?name=web&name=zoo", ""))
+                .map(query ->
+                        ann.ask("GET", "/services/prometheus" + query, Map.of()).status())
+                .containsExactly(200, 403, 403);
 
         assertThat(admin("config", "history", "app/limits")).contains("admin (user ann)");
         nodes.awaitLog(

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pages the keys, of which the first page has been read; null if it needs none
  * @param content writes the fields of the object
+ * @param isArray whether it is the list alone, of which {@code content} writes the elements
  */
-record Listing(@Nullable Pages pages, Content content) implements Reply {
+record Listing(@Nullable Pages pages, Content content, boolean isArray) implements Reply {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
@@ -27,6 +28,10 @@ record Listing(@Nullable Pages pages, Content content) implements Reply {
     interface Content {
 
         void write(JsonGenerator json) throws IOException, InterruptedException;
+    }
+
+    Listing(@Nullable Pages pages, Content content) {
+        this(pages, content, false);
     }
 
     /** Returns an object with one list. */
@@ -61,9 +66,15 @@ record Listing(@Nullable Pages pages, Content content) implements Reply {
     void writeTo(OutputStream out) throws IOException, InterruptedException {
         write(
                 json -> {
-                    json.writeStartObject();
-                    content.write(json);
-                    json.writeEndObject();
+                    if (isArray) {
+                        json.writeStartArray();
+                        content.write(json);
+                        json.writeEndArray();
+                    } else {
+                        json.writeStartObject();
+                        content.write(json);
+                        json.writeEndObject();
+                    }
                     json.writeRaw('\n');
                 },
                 out);

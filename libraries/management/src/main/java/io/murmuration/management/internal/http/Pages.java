@@ -120,6 +120,15 @@ final class Pages {
         }
     }
 
+    /** Reads another range as of the same revision, after {@link #forEach} without a limit. */
+    void forEach(KeyRange further, Reader reader) throws IOException, InterruptedException {
+        page = new Reading(revision, page.age(), List.of(), count, false);
+        Op.Range next = new Op.Range(further, revision, 0, query.keysOnly(), false, false);
+        Pages pages = new Pages(store, next, turn.read(() -> ask(next)));
+        pages.each(turn);
+        pages.forEach(reader);
+    }
+
     private Reading ask(Op.Range next) throws IOException, InterruptedException {
         try {
             return StoreRoutes.await(store.find(next, ReadMode.LINEARIZABLE));

@@ -33,6 +33,9 @@ record Rights(boolean isOpen, Function<Parameters, List<KeyRange>> checked) {
     /** The right to the service, election or worker that the request names. */
     static final Rights SERVICE = named(Area.SERVICE, "");
 
+    /** The right to each service that the request names; to all if it names none. */
+    static final Rights SERVICES = new Rights(false, PrometheusRoute::ranges);
+
     static final Rights ELECTION = named(Area.ELECTION, "");
     static final Rights WORKER = named(Area.ELECTION, "_singleton/");
 

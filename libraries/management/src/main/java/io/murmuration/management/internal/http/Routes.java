@@ -122,6 +122,7 @@ final class Routes {
         store("DELETE", "/services", SMALL, SERVICE, ServiceRoutes::deregister);
         store("PUT", "/services/maintenance", SMALL, SERVICE, ServiceRoutes::beginMaintenance);
         store("DELETE", "/services/maintenance", SMALL, SERVICE, ServiceRoutes::endMaintenance);
+        store("GET", "/services/prometheus", LARGE, Rights.SERVICES, PrometheusRoute::targets);
         watch("GET", "/services/watch", SERVICE, watches::services);
     }
 

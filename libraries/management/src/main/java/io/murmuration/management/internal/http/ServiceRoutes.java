@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /**
  * The routes of the catalogue of services. Programs in any language register here, and report their
- * health themselves: no request makes a node run a check.
+ * health themselves: none of these requests makes a node run a check.
  */
 final class ServiceRoutes {
 
@@ -147,7 +147,8 @@ final class ServiceRoutes {
                 query.text("address").orElse(""),
                 query.small("port"),
                 metadata,
-                List.of());
+                List.of(),
+                query.texts("tag"));
         Health health = health(query.text("health").orElse("passing"));
         long lease = query.id("lease");
         boolean ifAbsent = query.flag("if_absent");
@@ -234,7 +235,7 @@ final class ServiceRoutes {
         throw new IllegalArgumentException("health must be passing, warning or critical, not '" + text + "'");
     }
 
-    private static String name(Health health) {
+    static String name(Health health) {
         return health.name().toLowerCase(Locale.ROOT);
     }
 
@@ -260,6 +261,7 @@ final class ServiceRoutes {
                 .put("node", instance.node());
         ObjectNode metadata = json.putObject("metadata");
         instance.metadata().forEach(metadata::put);
+        instance.tags().forEach(json.putArray("tags")::add);
         return json;
     }
 

@@ -86,6 +86,9 @@ final class MemoryNode implements BeforeAllCallback, AfterAllCallback {
     JsonNode ask(int status, String method, String path, String body) throws IOException {
         try (RawRequest answer = open(method, path, body)) {
             String text = answer.body();
+            if (answer.head().stream().anyMatch("Transfer-Encoding: chunked"::equalsIgnoreCase)) {
+                text = text.replaceAll("(^|\r\n)\\p{XDigit}+\r\n", "");
+            }
             assertThat(answer.status()).as(text).isEqualTo(status);
             return JSON.readTree(text);
         }
