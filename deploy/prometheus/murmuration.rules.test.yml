@@ -385,3 +385,20 @@ tests:
             exp_annotations:
               summary: a takes no clients of ZooKeeper
               description: "`murmuration raft status` at this node says why."
+
+  - interval: 1m
+    input_series:
+      - {series: 'murmuration_site_age_seconds{job="east",instance="a",site="cut"}', values: '3+60x20'}
+      - {series: 'murmuration_site_max_age_seconds{job="east",instance="a",site="cut"}', values: '60x20'}
+      - {series: 'murmuration_site_age_seconds{job="east",instance="a",site="patient"}', values: '3+60x20'}
+      - {series: 'murmuration_site_max_age_seconds{job="east",instance="a",site="patient"}', values: '3600x20'}
+      - {series: 'murmuration_site_age_seconds{job="east",instance="a",site="brief"}', values: '3x9 70 3x9'}
+      - {series: 'murmuration_site_max_age_seconds{job="east",instance="a",site="brief"}', values: '60x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationSiteCopyOld
+        exp_alerts:
+          - exp_labels: {job: east, site: cut, severity: warning}
+            exp_annotations:
+              summary: The copy of site cut in east is too old
+              description: Its instances have left the failover. `murmuration sites` says why.

@@ -198,6 +198,14 @@ groups:
           summary: "Subscriber {{ $labels.subscriber }} of topic {{ $labels.topic }} of {{ $labels.job }} is stuck"
           description: "Its listener fails, hangs or runs nowhere. `murmuration topic list` shows its last error."
 
+      - alert: MurmurationSiteCopyOld
+        expr: max by (job, site) (murmuration_site_age_seconds - murmuration_site_max_age_seconds) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of site {{ $labels.site }} in {{ $labels.job }} is too old"
+          description: "Its instances have left the failover. `murmuration sites` says why."
+
       - alert: MurmurationSharedStateFull
         expr: max by (job) (murmuration_shared_state_bytes / murmuration_shared_state_limit_bytes) > 0.8
         for: 10m

@@ -40,6 +40,7 @@ public final class SettingsReader {
             "consensus",
             "config",
             "services",
+            "sites",
             "management",
             "lease",
             "akka-lease",

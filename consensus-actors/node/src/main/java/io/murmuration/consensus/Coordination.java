@@ -353,6 +353,14 @@ public final class Coordination implements Extension {
         return Id.INSTANCE.apply(system);
     }
 
+    /** Returns the instance of {@code system} if it belongs to a cluster. Starts nothing. */
+    @InternalApi
+    public static Optional<Coordination> joined(ActorSystem<?> system) {
+        return system.hasExtension(Id.INSTANCE)
+                ? Optional.of(get(system)).filter(known -> known.started.get())
+                : Optional.empty();
+    }
+
     /**
      * Returns a setup that makes {@link #get} use {@code settings} instead of the configuration.
      */

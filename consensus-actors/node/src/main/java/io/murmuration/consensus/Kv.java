@@ -111,6 +111,12 @@ public final class Kv {
         return groupClient.command(() -> StoreCodec.encodeJob(txn), StoreCodec::decodeTxnResult);
     }
 
+    /** Runs a transaction that writes the copies of linked sites. */
+    @InternalApi
+    public CompletionStage<TxnResult> commitSite(Txn txn) {
+        return groupClient.command(() -> StoreCodec.encodeSite(txn), StoreCodec::decodeTxnResult);
+    }
+
     /** Runs a transaction of etcd's API through the log. */
     @InternalApi
     public CompletionStage<EtcdStepResult> commitEtcdStep(EtcdStep step) {

@@ -3,6 +3,7 @@ package io.murmuration.consensus;
 import akka.Done;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.api.CoordinationException;
@@ -10,6 +11,7 @@ import io.murmuration.consensus.api.RateLimit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Uses a cluster without being a member of it: keys, watches, sessions, leases, locks, elections,
@@ -84,13 +86,27 @@ public final class MurmurationClient implements AutoCloseable {
      * @param settings as in {@link #connect(String, Map)}
      */
     public static MurmurationClient open(String addresses, Map<String, ?> settings) {
+        return open(addresses, settings, OwnSystem::complete);
+    }
+
+    /**
+     * Does what {@link #open} does, in a process that is a node of another cluster: the system
+     * properties are those of that node, and are not read.
+     */
+    @InternalApi
+    public static MurmurationClient openApart(String addresses, Map<String, ?> settings) {
+        return open(addresses, settings, OwnSystem::apart);
+    }
+
+    private static MurmurationClient open(
+            String addresses, Map<String, ?> settings, Function<Config, Config> completed) {
         return OwnSystem.withResources(() -> {
             Config own = ConfigFactory.parseMap(
                     Map.of(
                             "murmuration.membership.name",
                             "client-" + ProcessHandle.current().pid()),
                     "name of MurmurationClient");
-            Config all = OwnSystem.complete(ConfigFactory.parseMap(
+            Config all = completed.apply(ConfigFactory.parseMap(
                             Map.of("murmuration.consensus.client.addresses", addresses),
                             "addresses of MurmurationClient")
                     .withFallback(ConfigFactory.parseMap(settings, "settings of MurmurationClient"))

@@ -36,6 +36,7 @@ final class OwnSystem {
 
     private static final Duration REMOTING_PATIENCE = Duration.ofSeconds(10);
     private static final String EXTENSIONS = "akka.library-extensions";
+    private static final String TYPED_EXTENSIONS = "akka.actor.typed.library-extensions";
 
     /** One key from the {@code reference.conf} of each library that a node needs. */
     private static final List<String> DEFAULT_KEYS =
@@ -65,6 +66,20 @@ final class OwnSystem {
                             : message,
                     missing);
         }
+    }
+
+    /**
+     * Does the same without the system properties, and without the libraries that start with an
+     * actor system.
+     */
+    static Config apart(Config settings) {
+        Config all = settings.withFallback(ConfigFactory.parseString(QUIET))
+                .withFallback(ConfigFactory.parseResources(RECOMMENDED))
+                .withFallback(ConfigFactory.defaultReferenceUnresolved())
+                .resolve();
+        List<String> extensions = new ArrayList<>(all.getStringList(TYPED_EXTENSIONS));
+        extensions.removeIf(name -> name.startsWith("io.murmuration."));
+        return withoutUnused(all.withValue(TYPED_EXTENSIONS, ConfigValueFactory.fromIterable(extensions)));
     }
 
     /**

@@ -41,7 +41,7 @@ public final class Balancer implements AutoCloseable {
             new AtomicInteger(ThreadLocalRandom.current().nextInt());
     private final Map<String, Double> nanos = new ConcurrentHashMap<>();
 
-    /** Until when instances are avoided, by id. */
+    /** Until when instances are avoided, by their {@link #key}. */
     private final Map<String, Long> avoided = new ConcurrentHashMap<>();
 
     private volatile List<ServiceInstance> inRotation = List.of();
@@ -64,10 +64,15 @@ public final class Balancer implements AutoCloseable {
 
     void update(ServiceView view) {
         inRotation = view.instances();
-        Set<String> ids = inRotation.stream().map(ServiceInstance::id).collect(Collectors.toCollection(HashSet::new));
+        Set<String> ids = inRotation.stream().map(Balancer::key).collect(Collectors.toCollection(HashSet::new));
         nanos.keySet().retainAll(ids);
         avoided.keySet().retainAll(ids);
         refresh();
+    }
+
+    /** An instance of another site may have the same id as one here. */
+    private static String key(ServiceInstance instance) {
+        return instance.node().indexOf(' ') < 0 ? instance.id() : instance.node() + " " + instance.id();
     }
 
     /** Chooses among all instances that are not avoided, or among all if there is no other. */
@@ -75,7 +80,7 @@ public final class Balancer implements AutoCloseable {
         List<ServiceInstance> all = inRotation;
         List<ServiceInstance> others = avoided.isEmpty()
                 ? all
-                : all.stream().filter(each -> !avoided.containsKey(each.id())).toList();
+                : all.stream().filter(each -> !avoided.containsKey(key(each))).toList();
         List<ServiceInstance> usable = others.isEmpty() ? all : others;
         if (balancing == Balancing.SAME_ZONE_FIRST) {
             usable = InstanceChoice.near(usable, zone);
@@ -134,7 +139,7 @@ public final class Balancer implements AutoCloseable {
     }
 
     private double nanos(ServiceInstance instance) {
-        return Objects.requireNonNullElse(nanos.get(instance.id()), 0.0);
+        return Objects.requireNonNullElse(nanos.get(key(instance)), 0.0);
     }
 
     /**
@@ -144,7 +149,7 @@ public final class Balancer implements AutoCloseable {
         if (balancing != Balancing.LEAST_LATENCY) {
             return;
         }
-        nanos.merge(instance.id(), (double) time.toNanos(), (before, now) -> before + NEWEST * (now - before));
+        nanos.merge(key(instance), (double) time.toNanos(), (before, now) -> before + NEWEST * (now - before));
     }
 
     /**
@@ -152,8 +157,8 @@ public final class Balancer implements AutoCloseable {
      * other: a process that was killed stays in rotation until its node is declared dead.
      */
     public void failed(ServiceInstance instance) {
-        if (inRotation.stream().anyMatch(each -> each.id().equals(instance.id()))) {
-            avoided.put(instance.id(), clock.getAsLong() + AVOIDED.toNanos());
+        if (inRotation.stream().anyMatch(each -> key(each).equals(key(instance)))) {
+            avoided.put(key(instance), clock.getAsLong() + AVOIDED.toNanos());
             refresh();
         }
     }

@@ -22,8 +22,10 @@ import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.api.ServiceView;
 import io.murmuration.services.internal.CatalogCopy;
+import io.murmuration.services.internal.CatalogView;
 import io.murmuration.services.internal.CheckRunner;
 import io.murmuration.services.internal.ExternalInstances;
+import io.murmuration.services.internal.FailoverCopy;
 import io.murmuration.services.internal.Members;
 import io.murmuration.services.internal.OwnInstance;
 import io.murmuration.services.internal.Probes;
@@ -31,6 +33,7 @@ import io.murmuration.services.internal.RegistryActor;
 import io.murmuration.services.internal.RegistryCounters;
 import io.murmuration.services.internal.ServiceFeed;
 import io.murmuration.services.internal.ServicesActor;
+import io.murmuration.services.internal.SiteCopies;
 import io.murmuration.services.internal.SyntheticActor;
 import io.murmuration.services.internal.dns.DnsServer;
 import java.io.IOException;
@@ -45,6 +48,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -398,14 +402,58 @@ public final class Services implements Extension {
         return new CatalogCopy(kv, "", members, changed);
     }
 
+    /** Does the same, with the failover to linked sites that the settings ask for. */
+    @InternalApi
+    public FailoverCopy copyWithFailover(Runnable changed) {
+        return withFailover("", false, changed);
+    }
+
     /**
-     * Returns a balancer, which follows the service until it is closed. Completed when it knows the
-     * instances; fails if the cluster does not answer by the deadline of a request.
+     * @param service empty = all services
+     * @param allSites whether it also follows the sites to which nothing fails over
+     */
+    private FailoverCopy withFailover(String service, boolean allSites, Runnable changed) {
+        List<String> named = service.isEmpty()
+                ? settings.failover().values().stream().flatMap(List::stream).toList()
+                : settings.failoverOf(service);
+        Surroundings surroundings = Surroundings.of(system);
+        SiteCopies sites = new SiteCopies(
+                kv,
+                () -> surroundings.wallMicros().getAsLong() / 1_000,
+                site -> allSites || named.contains(site),
+                site -> new CatalogCopy(kv, site, service, members, changed),
+                changed);
+        return new FailoverCopy(
+                new CatalogCopy(kv, service, members, changed),
+                sites,
+                settings::failoverOf,
+                allSites || !named.isEmpty());
+    }
+
+    /**
+     * Returns the services of a linked site, which are read from this cluster's copy.
+     *
+     * @throws IllegalArgumentException if no site can have this name
+     */
+    public SiteServices site(String name) {
+        return new SiteServices(this, kv, name);
+    }
+
+    /**
+     * Returns a balancer, which follows the service until it is closed. While no instance is in
+     * rotation here, it has those of the sites that {@code murmuration.services.failover} names.
+     * Completed when it knows the instances; fails if the cluster does not answer by the deadline
+     * of a request.
      */
     public CompletionStage<Balancer> balancer(String service, Balancing balancing) {
+        String name = ServiceDefinition.checkedName(service);
+        return balancer(name, balancing, changed -> withFailover(name, false, changed));
+    }
+
+    CompletionStage<Balancer> balancer(String service, Balancing balancing, Function<Runnable, CatalogView> view) {
         String zone = membership.settings().tags().values().getOrDefault("zone", "");
         Balancer balancer = new Balancer(balancing, zone, Surroundings.of(system)::nowNanos);
-        ServiceFeed feed = new ServiceFeed(kv, ServiceDefinition.checkedName(service), members, balancer::update);
+        ServiceFeed feed = new ServiceFeed(kv, service, view, balancer::update);
         balancer.follow(feed);
         feed.start();
         return feed.ready()
@@ -454,7 +502,7 @@ public final class Services implements Extension {
         if (dns == null) {
             dns = new CompletableFuture<>();
             CompletableFuture<InetSocketAddress> address = dns;
-            CatalogCopy copy = copy(() -> {});
+            FailoverCopy copy = withFailover("", true, () -> {});
             try {
                 InetSocketAddress bind = new InetSocketAddress(
                         settings.dns().host(), settings.dns().port());

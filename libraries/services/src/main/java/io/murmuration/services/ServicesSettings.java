@@ -2,10 +2,12 @@ package io.murmuration.services;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigUtil;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.member.Address;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.ServiceDefinition;
+import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.health.Damping;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +26,8 @@ import java.util.TreeMap;
  * @param damping how long instances that flap are held back
  * @param instances that this node registers when it joins
  * @param dns the DNS server of this node
+ * @param failover the linked sites to which a service fails over, in their order, by its name;
+ *     {@code *} stands for all other services
  */
 public record ServicesSettings(
         Duration sessionTtl,
@@ -32,7 +36,8 @@ public record ServicesSettings(
         Map<String, List<String>> scripts,
         Damping damping,
         List<ServiceDefinition> instances,
-        Dns dns) {
+        Dns dns,
+        Map<String, List<String>> failover) {
 
     /**
      * The DNS server of this node.
@@ -74,6 +79,7 @@ public record ServicesSettings(
             "damping.first",
             "damping.longest",
             "instances",
+            "failover",
             "dns.enabled",
             "dns.bind.host",
             "dns.bind.port",
@@ -105,6 +111,7 @@ public record ServicesSettings(
             copy.put(name, List.copyOf(command));
         });
         scripts = Collections.unmodifiableMap(copy);
+        failover = checked(failover);
         instances = List.copyOf(instances);
         for (ServiceDefinition instance : instances) {
             for (Check check : instance.checks()) {
@@ -113,6 +120,37 @@ public record ServicesSettings(
                         "instances." + instance.service() + ".checks: checks.scripts has no '" + check.target() + "'");
             }
         }
+    }
+
+    /** Makes settings without a failover. */
+    public ServicesSettings(
+            Duration sessionTtl,
+            Duration writeInterval,
+            int parallelChecks,
+            Map<String, List<String>> scripts,
+            Damping damping,
+            List<ServiceDefinition> instances,
+            Dns dns) {
+        this(sessionTtl, writeInterval, parallelChecks, scripts, damping, instances, dns, Map.of());
+    }
+
+    /** Returns the sites to which a service fails over, in their order. */
+    List<String> failoverOf(String service) {
+        return failover.getOrDefault(service, failover.getOrDefault("*", List.of()));
+    }
+
+    private static Map<String, List<String>> checked(Map<String, List<String>> failover) {
+        Map<String, List<String>> copy = new TreeMap<>();
+        failover.forEach((service, sites) -> {
+            try {
+                copy.put(
+                        ServiceDefinition.checkedName(service),
+                        sites.stream().map(SiteKeys::checkedName).toList());
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("failover." + service + ": " + e.getMessage(), e);
+            }
+        });
+        return Collections.unmodifiableMap(copy);
     }
 
     private static void require(boolean holds, String otherwise) {
@@ -141,7 +179,20 @@ public record ServicesSettings(
                         read.text("dns.bind.host"),
                         read.wholeNumber("dns.bind.port"),
                         read.onOff("dns.insecure"),
-                        read.duration("dns.ttl"))));
+                        read.duration("dns.ttl")),
+                failover(read, application.getConfig(ROOT))));
+    }
+
+    private static Map<String, List<String>> failover(SettingsReader read, Config settings) {
+        Map<String, List<String>> failover = new TreeMap<>();
+        try {
+            for (String service : settings.getObject("failover").keySet()) {
+                failover.put(service, read.textsOrOne(ConfigUtil.joinPath("failover", service)));
+            }
+        } catch (ConfigException e) {
+            throw read.bad("failover", "a block of service = [sites]");
+        }
+        return failover;
     }
 
     private static Map<String, List<String>> scripts(SettingsReader read, Config settings) {

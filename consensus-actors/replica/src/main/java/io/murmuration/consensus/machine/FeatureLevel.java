@@ -88,6 +88,9 @@ public final class FeatureLevel {
     /** Locks on the paths of a tree. */
     public static final int TREE_LOCKS = 15;
 
+    /** Copies of linked sites. */
+    public static final int SITES = 15;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = TREE_LOCKS;
 

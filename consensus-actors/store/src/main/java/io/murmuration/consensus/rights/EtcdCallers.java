@@ -51,7 +51,7 @@ public final class EtcdCallers {
         return new Caller(user, token, host);
     }
 
-    static boolean isOfEtcd(Caller caller) {
+    public static boolean isOfEtcd(Caller caller) {
         return isWithoutKeys(caller) || caller.token().startsWith(KEYS);
     }
 

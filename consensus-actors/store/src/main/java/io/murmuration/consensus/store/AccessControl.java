@@ -117,7 +117,25 @@ final class AccessControl implements Access {
     @Override
     public @Nullable String refusalOfRead(Caller caller, KeyRange range) {
         String refusal = rights.refusalOfRead(caller, range);
-        return refusal == null && isInTree(range) && !showsTree(caller) ? refusalOfTree(caller, "read") : refusal;
+        if (refusal != null) {
+            return mayReadOfSite(caller, range) ? null : refusal;
+        }
+        return isInTree(range) && !showsTree(caller) ? refusalOfTree(caller, "read") : null;
+    }
+
+    /**
+     * Who may read keys here may read their copies from linked sites, and who has a role may see
+     * how old the copies are. Not in commands, which replicas of older releases would refuse.
+     */
+    private boolean mayReadOfSite(Caller caller, KeyRange range) {
+        if (EtcdCallers.isOfEtcd(caller)) {
+            return false;
+        }
+        if (SiteCommand.isOfStates(range)) {
+            return rights.refusalOfOpening(caller) == null;
+        }
+        KeyRange original = SiteCommand.original(range);
+        return original != null && !original.isEmpty() && rights.refusalOfRead(caller, original) == null;
     }
 
     private static boolean isInTree(KeyRange range) {

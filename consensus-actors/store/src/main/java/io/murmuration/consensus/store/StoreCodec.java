@@ -36,6 +36,7 @@ public final class StoreCodec {
     static final int COMPACT_ONCE = 20;
     static final int BEGIN = 21;
     static final int DESCRIPTION = 29;
+    static final int SITE = 32;
 
     static final int RANGE = 1;
     static final int CHILDREN = 2;
@@ -90,6 +91,14 @@ public final class StoreCodec {
     public static byte[] encodeJob(Txn txn) {
         TxnValidation.checkRecipe(txn, JOB_KEYS);
         return encode(JOB, txn);
+    }
+
+    /**
+     * Returns the command for a transaction that writes the copies of linked sites. Decode its
+     * response with {@link #decodeTxnResult}.
+     */
+    public static byte[] encodeSite(Txn txn) {
+        return encode(SITE, SiteCommand.checked(txn));
     }
 
     /**

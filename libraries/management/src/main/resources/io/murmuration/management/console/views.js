@@ -229,8 +229,10 @@ export class Services {
       ? new Table('', 'Instance', 'Health', 'In rotation', 'Address', 'Node', 'Reason', 'Tags')
       : new Table('', 'Service', 'Health', '#In rotation', '#Instances');
     this.search = new Search(this.name ? 'Instances that contain' : 'Services that contain', this.table);
+    this.sites = new Table('', 'Linked site', 'Copy', 'Age', '#Keys', 'Copied by', 'Problem');
+    this.sites.element.hidden = true;
     this.element = element('div', {}, element('h2', {}, this.name ? `Service ${this.name}` : 'Services'),
-        this.search.element, this.table.element);
+        this.search.element, this.table.element, this.sites.element);
   }
 
   async refresh() {
@@ -251,6 +253,13 @@ export class Services {
         const values = [service.name, word, service.in_rotation, service.instances];
         return {key: service.name, values,
           cells: () => values.with(0, link('services', {name: service.name}, service.name)).with(1, state(level, word))};
+      }));
+      const {sites} = await get('/sites');
+      this.sites.element.hidden = sites.length === 0;
+      this.sites.show(count(sites.length, 'linked site'), sites.map((site) => {
+        const values = [site.name, site.state, duration(site.age_ms), site.keys, site.node, site.problem];
+        return {key: site.name, values,
+          cells: () => values.with(1, state(site.state === 'fresh' ? 'ok' : 'bad', site.state))};
       }));
     }
   }

@@ -1,10 +1,11 @@
 package io.murmuration.services.catalog;
 
 import io.murmuration.consensus.api.Bytes;
+import java.util.Arrays;
 
 /** Where the store keeps its copies of linked sites. */
 public final class SiteKeys {
-    /** The prefix of one key for each linked site, which ends with its name and describes its copy. */
+    /** The prefix of one key for each linked site: its name, with the state of its copy. */
     public static final String STATES = "/_site/";
 
     /** The prefix of all copies. */
@@ -12,7 +13,30 @@ public final class SiteKeys {
 
     private SiteKeys() {}
 
-    /** Returns what stands before each copied key of a site, such as {@code /_services/billing/alpha:8080}. */
+    /**
+     * Returns the name.
+     *
+     * @throws IllegalArgumentException if no site can have it: it is a label of names in DNS
+     */
+    public static String checkedName(String site) {
+        if (!site.matches("[a-z0-9][a-z0-9-]{0,62}") || site.matches("service|addr|ns")) {
+            throw new IllegalArgumentException("the name of a site has 1 to 63 small letters, digits and hyphens, "
+                    + "and is not service, addr or ns: '" + site + "'");
+        }
+        return site;
+    }
+
+    /** Returns the key that describes the copy of a site. */
+    public static Bytes state(String site) {
+        return Bytes.of(STATES + site);
+    }
+
+    /** Returns the key at its site of a copied key. */
+    public static Bytes original(String site, Bytes copied) {
+        return Bytes.wrap(Arrays.copyOfRange(copied.toArray(), copies(site).size(), copied.size()));
+    }
+
+    /** Returns what stands before each copied key of a site, also those of instances. */
     public static Bytes copies(String site) {
         return Bytes.of(COPIES + site + "/");
     }

@@ -12,13 +12,17 @@ import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
 import io.murmuration.services.catalog.Rotation;
+import io.murmuration.services.catalog.SiteKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,17 +32,22 @@ import org.slf4j.LoggerFactory;
  * A copy of the instances of one service, or of all, which follows the catalogue and the members.
  * It keeps what it has while the cluster does not answer. Thread-safe; reads do not block.
  */
-public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
+public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogCopy.class);
 
     private final Kv kv;
+    private final String site;
     private final KeyRange range;
     private final Members members;
     private final Runnable changed;
     private final CompletableFuture<CatalogCopy> ready = new CompletableFuture<>();
     private volatile NavigableMap<Bytes, ServiceInstance> instances = new ConcurrentSkipListMap<>();
     private volatile boolean complete;
+
+    /** The names with capitals, each behind its small letters and a slash. */
+    private volatile NavigableSet<String> capitals = new ConcurrentSkipListSet<>();
+
     private final AtomicLong changes = new AtomicLong();
     private final RangeFollower follower;
 
@@ -49,23 +58,27 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
      * @param changed called after each change, on the thread that brought it; must return quickly
      */
     public CatalogCopy(Kv kv, String service, Members members, Runnable changed) {
+        this(kv, "", service, members, changed);
+    }
+
+    /** Does the same for the instances of a linked site; for an empty name, of this one. */
+    public CatalogCopy(Kv kv, String site, String service, Members members, Runnable changed) {
         this.kv = kv;
+        this.site = site;
         this.members = members;
         this.changed = changed;
-        range = KeyRange.prefix(InstanceCodec.prefix(service));
+        range = KeyRange.prefix(
+                (site.isEmpty() ? Bytes.EMPTY : SiteKeys.copies(site)).concat(InstanceCodec.prefix(service)));
         follower = new RangeFollower(kv, range, this);
     }
 
-    /** Begins to follow the catalogue. */
+    @Override
     public void start() {
         members.add(changed);
         follower.start();
     }
 
-    /**
-     * Completed when the copy is complete for the first time. Fails if the catalogue cannot be read
-     * by the deadline of a request; the copy goes on trying.
-     */
+    @Override
     public CompletionStage<CatalogCopy> ready() {
         return ready;
     }
@@ -86,9 +99,16 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
 
     private void take(Reading whole) {
         NavigableMap<Bytes, ServiceInstance> read = new ConcurrentSkipListMap<>();
-        whole.entries().forEach(entry -> decoded(entry).ifPresent(instance -> read.put(entry.key(), instance)));
+        NavigableSet<String> names = new ConcurrentSkipListSet<>();
+        for (KeyValue entry : whole.entries()) {
+            decoded(site, entry).ifPresent(instance -> {
+                read.put(original(site, entry), instance);
+                indexed(instance.service()).ifPresent(names::add);
+            });
+        }
         if (!follower.isClosed()) {
             instances = read;
+            capitals = names;
             complete = true;
             changed.run();
             ready.complete(this);
@@ -98,15 +118,60 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
     @Override
     public void changed(WatchEvent.Changed change) {
         for (WatchEvent.Change each : change.changes()) {
-            Optional<ServiceInstance> now = each.isDelete() ? Optional.empty() : decoded(each.entry());
+            Optional<ServiceInstance> now = each.isDelete() ? Optional.empty() : decoded(site, each.entry());
+            Bytes key = original(site, each.entry());
             if (now.isPresent()) {
-                instances.put(each.entry().key(), now.get());
+                instances.put(key, now.get());
+                indexed(now.get().service()).ifPresent(capitals::add);
             } else {
-                instances.remove(each.entry().key());
+                ServiceInstance gone = instances.remove(key);
+                if (gone != null && !has(gone.service())) {
+                    indexed(gone.service()).ifPresent(capitals::remove);
+                }
             }
         }
         changes.incrementAndGet();
         changed.run();
+    }
+
+    private static Bytes original(String site, KeyValue entry) {
+        return site.isEmpty() ? entry.key() : SiteKeys.original(site, entry.key());
+    }
+
+    private static Optional<String> indexed(String service) {
+        String small = service.toLowerCase(Locale.ROOT);
+        return small.equals(service) ? Optional.empty() : Optional.of(small + "/" + service);
+    }
+
+    /** Returns the services whose names are these small letters, whatever their case. */
+    public List<String> spellings(String small) {
+        List<String> names = new ArrayList<>(has(small) ? List.of(small) : List.of());
+        capitals.subSet(small + "/", small + "0").forEach(each -> names.add(each.substring(small.length() + 1)));
+        return names;
+    }
+
+    /**
+     * Decodes an entry of the copy of a site; for an empty name, of this site. Both may have a
+     * member {@code alpha}, so the other one is named {@code alpha at west}. The name of a member
+     * has no space.
+     */
+    public static Optional<ServiceInstance> decoded(String site, KeyValue entry) {
+        if (site.isEmpty()) {
+            return decoded(entry);
+        }
+        return decoded(new KeyValue(original(site, entry), entry.value(), 0, 0, 0, 0))
+                .map(far -> new ServiceInstance(
+                        far.service(),
+                        far.id(),
+                        far.address(),
+                        far.port(),
+                        far.metadata(),
+                        (far.node() + " at " + site).strip(),
+                        far.uid(),
+                        far.health(),
+                        far.reason(),
+                        far.maintenance(),
+                        far.tags()));
     }
 
     /** Decodes an entry. Those of a newer release are left out. */
@@ -119,7 +184,7 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
         }
     }
 
-    /** Returns whether the catalogue has been read. */
+    @Override
     public boolean isComplete() {
         return complete;
     }
@@ -129,7 +194,7 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
         return changes.get();
     }
 
-    /** Returns the number of instances, in rotation or not. */
+    @Override
     public int size() {
         return instances.size();
     }
@@ -141,7 +206,7 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
         return first != null && first.startsWith(prefix);
     }
 
-    /** Returns the instances in rotation, sorted by id; for an empty name those of all services. */
+    @Override
     public List<ServiceInstance> inRotation(String service) {
         KeyRange wanted = KeyRange.prefix(InstanceCodec.prefix(service));
         List<ServiceInstance> found = new ArrayList<>();
@@ -156,7 +221,6 @@ public final class CatalogCopy implements AutoCloseable, RangeFollower.Copy {
         return joined;
     }
 
-    /** Ends the copy: it keeps what it has. */
     @Override
     public void close() {
         follower.close();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public final class ServiceFeed implements AutoCloseable {
     private final String service;
     private final Kv kv;
     private final Consumer<ServiceView> listener;
-    private final CatalogCopy copy;
+    private final CatalogView copy;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private @Nullable List<ServiceInstance> last;
     private boolean waiting;
@@ -33,10 +34,15 @@ public final class ServiceFeed implements AutoCloseable {
 
     /** Makes a feed that calls {@code listener} after {@link #start}. It must return quickly. */
     public ServiceFeed(Kv kv, String service, Members members, Consumer<ServiceView> listener) {
+        this(kv, service, changed -> new CatalogCopy(kv, service, members, changed), listener);
+    }
+
+    /** @param view makes the instances that it follows, given what to call after each change */
+    public ServiceFeed(Kv kv, String service, Function<Runnable, CatalogView> view, Consumer<ServiceView> listener) {
         this.service = service;
         this.kv = kv;
         this.listener = listener;
-        copy = new CatalogCopy(kv, service, members, this::changed);
+        copy = view.apply(this::changed);
     }
 
     /** Begins to follow the service. */

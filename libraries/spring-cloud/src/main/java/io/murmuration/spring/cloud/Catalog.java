@@ -2,7 +2,7 @@ package io.murmuration.spring.cloud;
 
 import io.murmuration.services.Services;
 import io.murmuration.services.api.ServiceDefinition;
-import io.murmuration.services.internal.CatalogCopy;
+import io.murmuration.services.internal.FailoverCopy;
 import io.murmuration.spring.Announcer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ final class Catalog implements AutoCloseable {
 
     private final ConfigurableApplicationContext context;
     private final Runnable clearCaches;
-    private final CatalogCopy copy;
+    private final FailoverCopy copy;
     private final AtomicBoolean started = new AtomicBoolean();
     private List<io.murmuration.services.api.ServiceInstance> announced = List.of();
     private long announcedChanges;
@@ -34,7 +34,7 @@ final class Catalog implements AutoCloseable {
     Catalog(Services services, ConfigurableApplicationContext context, Runnable clearCaches) {
         this.context = context;
         this.clearCaches = clearCaches;
-        copy = services.copy(new Announcer("murmuration-discovery", context, this::announce));
+        copy = services.copyWithFailover(new Announcer("murmuration-discovery", context, this::announce));
     }
 
     /**

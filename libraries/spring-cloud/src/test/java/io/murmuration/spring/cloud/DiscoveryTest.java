@@ -4,21 +4,33 @@ import static io.murmuration.spring.cloud.CloudApplications.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Murmuration;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.ConfigEdit;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Txn;
 import io.murmuration.membership.Membership;
 import io.murmuration.services.Services;
+import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
+import io.murmuration.services.catalog.InstanceCodec;
+import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteState;
 import io.murmuration.spring.MurmurationAutoConfiguration;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +103,33 @@ class DiscoveryTest {
 
         Other(String id, String host) {
             super(id, "billing", host, 8443, true);
+        }
+    }
+
+    @Test
+    void aServiceFailsOverToALinkedSiteUntilItsCopyIsTooOld() {
+        try (ConfigurableApplicationContext context =
+                CloudApplications.start(Small.class, "murmuration.services.failover.billing[0]=west")) {
+            DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+            Kv kv = Coordination.get(context.getBean(ActorSystem.class)).kv();
+            Bytes far = InstanceCodec.encode(new io.murmuration.services.api.ServiceInstance(
+                    "billing", "a", "10.0.2.1", 80, Map.of(), "alpha", 1, Health.PASSING, ""));
+            Function<Long, Op> copiedAt = millis -> Op.put(
+                    SiteKeys.state("west"),
+                    new SiteState("west", "", true, millis, Duration.ofHours(1), 1, 1, 2, 0, "").encode());
+            kv.commitSite(Txn.of(
+                            copiedAt.apply(System.currentTimeMillis()),
+                            Op.put(Bytes.of("/_sites/west//_services/billing/a"), far),
+                            Op.put(Bytes.of("/_sites/west//_services/stock/a"), far)))
+                    .toCompletableFuture()
+                    .join();
+
+            assertThat(discovery.getInstances("billing"))
+                    .extracting(found -> found.getHost())
+                    .containsExactly("10.0.2.1");
+            assertThat(discovery.getServices()).contains("billing").doesNotContain("stock");
+            kv.commitSite(Txn.of(copiedAt.apply(0L))).toCompletableFuture().join();
+            eventually(() -> assertThat(discovery.getInstances("billing")).isEmpty());
         }
     }
 

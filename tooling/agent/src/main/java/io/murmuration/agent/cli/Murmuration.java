@@ -69,6 +69,7 @@ public final class Murmuration implements Runnable {
             NodeLists.Limits.class,
             JobCommand.class,
             ServiceCommand.class,
+            SitesCommand.class,
             RaftCommand.class,
             BackupCommand.class,
             ZooKeeperCommand.class,

@@ -312,6 +312,7 @@ class HttpTest {
         http.ask("POST", instance + "&address=127.0.0.1&if_absent");
         http.ask("GET", "/services");
         http.ask("GET", "/services/prometheus?name=billing&tag=blue");
+        http.ask("GET", "/sites");
         http.ask("GET", service);
         http.ask("PUT", service + "&health=warning&reason=slow&id=" + id);
         // The first watch reads the store. Later ones begin with this node's copy, which may lag.

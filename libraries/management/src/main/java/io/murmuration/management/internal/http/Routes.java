@@ -124,6 +124,7 @@ final class Routes {
         store("DELETE", "/services/maintenance", SMALL, SERVICE, ServiceRoutes::endMaintenance);
         store("GET", "/services/prometheus", LARGE, Rights.SERVICES, PrometheusRoute::targets);
         watch("GET", "/services/watch", SERVICE, watches::services);
+        store("GET", "/sites", SMALL, BY_STORE, SiteRoutes::list);
     }
 
     private void ofRecipes(QueueRoutes queues, BarrierRoutes barriers, EntityRoutes entities) {

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.job.JobHistory;
+import io.murmuration.services.catalog.SiteState;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the work that does not get done: slots that run nowhere, types of entities that are
- * refused, jobs that fail, subscribers that are stuck, and services without an instance. It reads
- * the store on a thread of its own, and only when it is asked.
+ * refused, jobs that fail, subscribers that are stuck, services without an instance, and old copies
+ * of sites. It reads the store on a thread of its own, and only when it is asked.
  */
 final class StuckWork {
 
@@ -89,6 +90,7 @@ final class StuckWork {
         try {
             List<List<Trouble>> kinds =
                     List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            addSites(store, kinds.get(1));
             addServices(store, kinds.get(1));
             boolean mayMove = addSlots(store, kinds.get(0));
             boolean mayWork = addSubscribers(store, kinds.get(2));
@@ -206,6 +208,18 @@ final class StuckWork {
 
     private static String word(String name) {
         return name.matches("[\\w./:@][\\w./:@-]*") ? name : "'" + name.replace("'", "'\\''") + "'";
+    }
+
+    private static void addSites(ClusterStore store, List<Trouble> found) throws InterruptedException {
+        for (SiteState state : SiteRoutes.states(store)) {
+            if (!state.isFresh(System.currentTimeMillis())) {
+                found.add(new Trouble(
+                        state.complete()
+                                ? "The copy of site " + state.site() + " is too old."
+                                : "Site " + state.site() + " has not been copied yet.",
+                        "See why: murmuration sites"));
+            }
+        }
     }
 
     private void addServices(ClusterStore store, List<Trouble> found) throws IOException, InterruptedException {

@@ -13,19 +13,22 @@ import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.number.NumberCommand;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.management.internal.http.StuckSubscribers;
+import io.murmuration.services.catalog.SiteState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** The metrics of durable topics, counters and rate limits, from what the store has. */
+/** The metrics of durable topics, counters, rate limits and linked sites, from the store. */
 final class StoredMetrics {
 
     /** So many topics are looked at for subscribers that lag. */
     private static final int TOPICS = 1_000;
 
-    static final List<Metric> NONE =
-            WorkMetrics.concat(new StoredMetrics().ofTopics(List.of(), 0), ofNumbers(List.of(), 0, 0));
+    static final List<Metric> NONE = WorkMetrics.concat(
+            WorkMetrics.concat(new StoredMetrics().ofTopics(List.of(), 0), ofNumbers(List.of(), 0, 0)),
+            ofSites(List.of(), 0));
 
     private record Subscriber(String topic, SubscriberReport report, boolean isStuck) {
         Map<String, String> labels() {
@@ -45,7 +48,35 @@ final class StoredMetrics {
         return new TopicList(kv, mode)
                 .after("", TOPICS)
                 .thenApply(topics -> ofTopics(topics, System.nanoTime()))
-                .thenCombine(numbers, WorkMetrics::concat);
+                .thenCombine(numbers, WorkMetrics::concat)
+                .thenCombine(
+                        kv.find(Op.Range.of(SiteState.ALL).withLimit(WorkMetrics.MOST), mode),
+                        (others, sites) ->
+                                WorkMetrics.concat(others, ofSites(sites.entries(), System.currentTimeMillis())));
+    }
+
+    private static List<Metric> ofSites(List<KeyValue> entries, long nowMillis) {
+        List<SiteState> sites = entries.stream().map(SiteState::decode).toList();
+        Function<SiteState, Map<String, String>> label = each -> Map.of("site", each.site());
+        return List.of(
+                WorkMetrics.gauge(
+                        "murmuration_site_age_seconds",
+                        "For how long at most the copy of the linked site has missed changes",
+                        sites,
+                        label,
+                        each -> each.age(nowMillis).toMillis() / 1e3),
+                WorkMetrics.gauge(
+                        "murmuration_site_max_age_seconds",
+                        "The age beyond which the instances of the copy leave the failover",
+                        sites,
+                        label,
+                        each -> each.maxAge().toMillis() / 1e3),
+                WorkMetrics.gauge(
+                        "murmuration_site_keys_left_out",
+                        "Keys of the linked site that are too large for a copy",
+                        sites,
+                        label,
+                        SiteState::leftOut));
     }
 
     private static KeyRange all(NamedKeys keys) {

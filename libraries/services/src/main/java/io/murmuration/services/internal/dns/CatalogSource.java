@@ -2,8 +2,11 @@ package io.murmuration.services.internal.dns;
 
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.internal.CatalogCopy;
+import io.murmuration.services.internal.FailoverCopy;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +25,7 @@ final class CatalogSource implements DnsAnswers.Source {
     private static final int LOOKUPS = 8;
     private static final int LOOKUP_SECONDS = 2;
 
-    private final CatalogCopy copy;
+    private final FailoverCopy copy;
     private final LongSupplier clock;
     private final HostAddresses hosts;
 
@@ -35,10 +38,10 @@ final class CatalogSource implements DnsAnswers.Source {
     private volatile long completeNanos;
     private volatile boolean complete;
 
-    CatalogSource(CatalogCopy copy, Set<String> own, LongSupplier clock) {
+    CatalogSource(FailoverCopy copy, Set<String> own, LongSupplier clock) {
         this.copy = copy;
         this.clock = clock;
-        starting.addAll(own);
+        own.forEach(service -> starting.add(service.toLowerCase(Locale.ROOT)));
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 LOOKUPS, LOOKUPS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(HostAddresses.MOST), work -> {
                     Thread thread = new Thread(work, "dns-lookup");
@@ -59,7 +62,7 @@ final class CatalogSource implements DnsAnswers.Source {
             complete = true;
         }
         if (starting.contains(service)
-                && (!copy.inRotation(service).isEmpty() || clock.getAsLong() - completeNanos >= STARTING_NANOS)) {
+                && (!inRotation(service).isEmpty() || clock.getAsLong() - completeNanos >= STARTING_NANOS)) {
             starting.remove(service);
         }
         return !starting.contains(service);
@@ -67,12 +70,49 @@ final class CatalogSource implements DnsAnswers.Source {
 
     @Override
     public boolean has(String service) {
-        return copy.has(service);
+        return !copy.spellings(service).isEmpty();
     }
 
     @Override
     public List<ServiceInstance> inRotation(String service) {
-        return copy.inRotation(service);
+        return copy.inRotation(copy.spellings(service));
+    }
+
+    @Override
+    public Optional<DnsAnswers.Source> site(String name) {
+        return copy.sites().of(name).map(Site::new);
+    }
+
+    /** Answers from the copy of a linked site, however old that is. */
+    private final class Site implements DnsAnswers.Source {
+
+        private final CatalogCopy instances;
+
+        Site(CatalogCopy instances) {
+            this.instances = instances;
+        }
+
+        @Override
+        public boolean knows(String service) {
+            return instances.isComplete();
+        }
+
+        @Override
+        public boolean has(String service) {
+            return !instances.spellings(service).isEmpty();
+        }
+
+        @Override
+        public List<ServiceInstance> inRotation(String service) {
+            return instances.spellings(service).stream()
+                    .flatMap(name -> instances.inRotation(name).stream())
+                    .toList();
+        }
+
+        @Override
+        public CompletionStage<List<InetAddress>> addresses(String host) {
+            return CatalogSource.this.addresses(host);
+        }
     }
 
     @Override

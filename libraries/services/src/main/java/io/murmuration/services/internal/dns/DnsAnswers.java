@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -48,6 +49,9 @@ import org.xbill.DNS.Type;
  * _NAME._tcp.service.murmuration}: SRV records <li>{@code HEX.addr.murmuration}: the address of an
  * SRV record <li>{@code ns.murmuration}: the address of this server
  * </ul>
+ *
+ * <p>The first two forms may have a linked site before the domain, as in {@code
+ * NAME.service.SITE.murmuration}. Services are asked for in small letters.
  */
 final class DnsAnswers {
 
@@ -70,6 +74,11 @@ final class DnsAnswers {
 
         /** Returns the addresses of a host that an instance names; none if it has none. */
         CompletionStage<List<InetAddress>> addresses(String host);
+
+        /** Returns the instances of a linked site; empty if there is no such site. */
+        default Optional<Source> site(String name) {
+            return Optional.empty();
+        }
     }
 
     /** Where an instance is. The port is 0 where only the address matters. */
@@ -101,6 +110,9 @@ final class DnsAnswers {
 
     /** Names that have others below them, so they exist (RFC 8020), and the name of this server. */
     private static final Set<Name> FIXED = Set.of(ZONE, SERVICES, PORTS, ADDRESSES, SERVER);
+
+    /** Those that exist for each site too. */
+    private static final Set<Name> ABOVE_SERVICES = Set.of(ZONE, SERVICES, PORTS);
 
     private final Source source;
     private final InetAddress self;
@@ -195,12 +207,16 @@ final class DnsAnswers {
 
     private CompletionStage<Optional<Message>> answer(Record question, Message response) {
         Name asked = question.getName();
-        String service = service(asked);
-        if (!source.knows(service)) {
+        int below = asked.labels() - ZONE.labels();
+        Optional<Source> site = below == 0 ? Optional.empty() : source.site(label(asked, below - 1));
+        Source from = site.orElse(source);
+        Name plain = site.isPresent() ? withoutSite(asked) : asked;
+        String service = service(plain);
+        if (!from.knows(service)) {
             return CompletableFuture.completedStage(Optional.empty());
         }
-        if (!service.isEmpty() && source.has(service)) {
-            List<Place> places = places(question, source.inRotation(service));
+        if (!service.isEmpty() && from.has(service)) {
+            List<Place> places = places(question, from.inRotation(service));
             return located(places).thenApply(addresses -> {
                 add(question, places, addresses, response);
                 return Optional.of(ended(response));
@@ -214,7 +230,7 @@ final class DnsAnswers {
         }
         if (address != null) {
             add(response, addressRecord(asked, address, question.getType()), Section.ANSWER);
-        } else if (!FIXED.contains(asked)) {
+        } else if (!FIXED.contains(asked) && !ABOVE_SERVICES.contains(plain)) {
             response.getHeader().setRcode(Rcode.NXDOMAIN);
         }
         if (ZONE.equals(asked)) {
@@ -248,7 +264,16 @@ final class DnsAnswers {
     }
 
     private static String label(Name name, int place) {
-        return name.getLabelString(place).toLowerCase(Locale.ROOT);
+        byte[] label = name.getLabel(place);
+        return new String(label, 1, label[0], StandardCharsets.UTF_8).toLowerCase(Locale.ROOT);
+    }
+
+    private static Name withoutSite(Name asked) {
+        StringBuilder text = new StringBuilder();
+        for (int place = 0; place < asked.labels() - ZONE.labels() - 1; place++) {
+            text.append(asked.getLabelString(place)).append('.');
+        }
+        return name(text.append(ZONE).toString());
     }
 
     /** Returns the service that a name stands for; empty if it stands for none. */
@@ -258,6 +283,9 @@ final class DnsAnswers {
             return "";
         }
         String first = label(asked, 0);
+        if (first.contains("/")) {
+            return "";
+        }
         if (labels == 1) {
             return first;
         }
@@ -265,7 +293,7 @@ final class DnsAnswers {
     }
 
     private static boolean hasOnlyPorts(Name asked) {
-        return asked.labels() == SERVICES.labels() + 2;
+        return label(asked, 1).equals("_tcp");
     }
 
     private static boolean isForPorts(Record question) {

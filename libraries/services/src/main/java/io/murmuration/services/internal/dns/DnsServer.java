@@ -1,6 +1,6 @@
 package io.murmuration.services.internal.dns;
 
-import io.murmuration.services.internal.CatalogCopy;
+import io.murmuration.services.internal.FailoverCopy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class DnsServer implements AutoCloseable {
      * @param ttlSeconds how long others may keep an answer
      * @throws IOException if the address cannot be bound for UDP and TCP
      */
-    public static DnsServer start(CatalogCopy copy, Set<String> own, InetSocketAddress address, long ttlSeconds)
+    public static DnsServer start(FailoverCopy copy, Set<String> own, InetSocketAddress address, long ttlSeconds)
             throws IOException {
         return start(new CatalogSource(copy, own, System::nanoTime), address, ttlSeconds);
     }

@@ -1,0 +1,199 @@
+package io.murmuration.services.internal;
+
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.internal.client.PagedRead;
+import io.murmuration.consensus.internal.client.RangeFollower;
+import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Follows which sites are linked, how old their copies are, and their instances. Thread-safe. */
+public final class SiteCopies implements RangeFollower.Copy {
+
+    /** @param callOff ends the timer for the moment at which the copy is too old */
+    private record Linked(SiteState state, CatalogCopy instances, Runnable callOff) {}
+
+    private final Kv kv;
+    private final LongSupplier wallMillis;
+    private final Predicate<String> wanted;
+    private final Function<String, CatalogCopy> copyOf;
+    private final Runnable changed;
+    private final RangeFollower follower;
+    private final Map<String, Linked> sites = new ConcurrentSkipListMap<>();
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private volatile boolean listed;
+    private volatile boolean complete;
+
+    /**
+     * @param wanted says by its name whether a site is followed
+     * @param copyOf makes the copy of the instances of a site, by its name
+     * @param changed called when instances change, and when a copy becomes too old or fresh
+     */
+    public SiteCopies(
+            Kv kv,
+            LongSupplier wallMillis,
+            Predicate<String> wanted,
+            Function<String, CatalogCopy> copyOf,
+            Runnable changed) {
+        this.kv = kv;
+        this.wallMillis = wallMillis;
+        this.wanted = wanted;
+        this.copyOf = copyOf;
+        this.changed = changed;
+        follower = new RangeFollower(kv, SiteState.ALL, this);
+    }
+
+    /**
+     * Passes on what was read of a copy. If that is nothing, it fails unless the copy is complete:
+     * a misspelt name, or a link that has never worked, must not look like a site without data.
+     */
+    public static <T> CompletionStage<List<T>> ofLinked(Kv kv, String site, List<T> found) {
+        if (!found.isEmpty()) {
+            return CompletableFuture.completedStage(found);
+        }
+        return kv.find(Op.Range.of(SiteKeys.state(site)), ReadMode.LINEARIZABLE).thenApply(read -> {
+            SiteState state = read.first()
+                    .map(SiteState::decode)
+                    .orElseThrow(() -> CoordinationException.refused(
+                            Reason.UNAVAILABLE, "no site '" + site + "' is linked: see murmuration.sites"));
+            if (!state.complete()) {
+                throw CoordinationException.refused(
+                        Reason.UNAVAILABLE,
+                        "site '" + site + "' has not been copied yet"
+                                + (state.problem().isEmpty() ? "" : ": " + state.problem()));
+            }
+            return found;
+        });
+    }
+
+    void start() {
+        follower.start();
+    }
+
+    CompletionStage<Void> ready() {
+        return ready;
+    }
+
+    @Override
+    public CompletionStage<Long> read() {
+        return PagedRead.read(kv, SiteState.ALL).thenApply(whole -> {
+            List<SiteState> states =
+                    whole.entries().stream().map(SiteState::decode).toList();
+            states.forEach(this::take);
+            sites.keySet().stream()
+                    .filter(site ->
+                            states.stream().noneMatch(state -> state.site().equals(site)))
+                    .forEach(this::drop);
+            listed = true;
+            checkComplete();
+            changed.run();
+            return whole.revision();
+        });
+    }
+
+    @Override
+    public boolean goesOnAfter(Throwable failure) {
+        ready.completeExceptionally(failure);
+        return true;
+    }
+
+    @Override
+    public void changed(WatchEvent.Changed change) {
+        for (WatchEvent.Change each : change.changes()) {
+            SiteState state = SiteState.decode(each.entry());
+            if (each.isDelete() ? drop(state.site()) : take(state)) {
+                changed.run();
+            }
+        }
+    }
+
+    /** Returns whether the site has entered or left the failover. */
+    private synchronized boolean take(SiteState state) {
+        if (follower.isClosed() || !wanted.test(state.site())) {
+            return false;
+        }
+        long now = wallMillis.getAsLong();
+        Linked before = sites.get(state.site());
+        CatalogCopy instances = before == null ? copyOf.apply(state.site()) : before.instances();
+        // A timer may fire a little before the wall clock has moved as far.
+        Duration left = state.maxAge().plusMillis(state.currentMillis() - now + 100);
+        Runnable callOff = state.isFresh(now) ? kv.timing().after(left, changed) : () -> {};
+        sites.put(state.site(), new Linked(state, instances, callOff));
+        if (before == null) {
+            instances.ready().whenComplete((read, failure) -> {
+                if (failure != null) {
+                    ready.completeExceptionally(failure);
+                }
+                checkComplete();
+            });
+            instances.start();
+            return true;
+        }
+        before.callOff().run();
+        return before.state().isFresh(now) != state.isFresh(now);
+    }
+
+    private synchronized boolean drop(String site) {
+        Linked gone = sites.remove(site);
+        if (gone != null) {
+            gone.callOff().run();
+            gone.instances().close();
+        }
+        return gone != null;
+    }
+
+    private void checkComplete() {
+        if (isComplete()) {
+            ready.complete(null);
+        }
+    }
+
+    /** Returns whether the sites and their instances have been read once. */
+    public boolean isComplete() {
+        if (!complete
+                && listed
+                && sites.values().stream().allMatch(each -> each.instances().isComplete())) {
+            complete = true;
+        }
+        return complete;
+    }
+
+    /** Returns the instances of a site, however old they are; empty if it is not linked. */
+    public Optional<CatalogCopy> of(String site) {
+        return Optional.ofNullable(sites.get(site)).map(Linked::instances);
+    }
+
+    /** Does the same, unless they are too old for a failover. */
+    Optional<CatalogCopy> fresh(String site) {
+        return Optional.ofNullable(sites.get(site))
+                .filter(linked -> linked.state().isFresh(wallMillis.getAsLong()))
+                .map(Linked::instances);
+    }
+
+    Stream<CatalogCopy> all() {
+        return sites.values().stream().map(Linked::instances);
+    }
+
+    synchronized void close() {
+        follower.close();
+        for (Linked each : sites.values()) {
+            each.callOff().run();
+            each.instances().close();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.murmuration.sites.internal;
+
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes a copy, one transaction at a time. Each also writes the state of the copy, and applies
+ * only if this node leads and nobody else has written that since. So a transaction of an earlier
+ * attempt that arrives late changes nothing.
+ */
+final class CopyWriter {
+
+    private final Kv kv;
+    private final Leadership leadership;
+    private volatile SiteState state;
+    private volatile long revision;
+
+    private CopyWriter(Kv kv, Leadership leadership, SiteState state, long revision) {
+        this.kv = kv;
+        this.leadership = leadership;
+        this.state = state;
+        this.revision = revision;
+    }
+
+    /**
+     * Takes a copy over. From then on nobody else changes it.
+     *
+     * @param problem why the last attempt has ended; empty = the one stays that the state names
+     */
+    static CompletionStage<CopyWriter> claim(
+            Links.Home home, LinkSettings link, Leadership leadership, String problem) {
+        return home.kv()
+                .find(Op.Range.of(SiteKeys.state(link.site())), ReadMode.LINEARIZABLE)
+                .thenCompose(read -> {
+                    SiteState before = read.first()
+                            .map(SiteState::decode)
+                            .orElseGet(() -> new SiteState(
+                                    link.site(),
+                                    "",
+                                    false,
+                                    home.wallMillis().getAsLong(),
+                                    link.maxAge(),
+                                    0,
+                                    0,
+                                    0,
+                                    0,
+                                    ""));
+                    SiteState claimed = new SiteState(
+                            link.site(),
+                            home.node(),
+                            before.complete(),
+                            before.currentMillis(),
+                            link.maxAge(),
+                            before.cluster(),
+                            before.revision(),
+                            before.keys(),
+                            before.leftOut(),
+                            problem.isEmpty() ? before.problem() : problem);
+                    long revision = read.first().map(KeyValue::modRevision).orElse(0L);
+                    return new CopyWriter(home.kv(), leadership, before, revision).write(List.of(), claimed);
+                });
+    }
+
+    SiteState state() {
+        return state;
+    }
+
+    CompletionStage<CopyWriter> write(List<Op> batch, SiteState next) {
+        Bytes key = SiteKeys.state(next.site());
+        List<Op> ops = new ArrayList<>(batch);
+        ops.add(Op.put(key, next.encode()));
+        List<Compare> guards = List.of(leadership.guard(), Compare.unchangedSince(key, revision));
+        return kv.commitSite(new Txn(guards, ops, List.of())).thenApply(done -> {
+            if (!done.succeeded()) {
+                throw new IllegalStateException("another node has taken the copy over");
+            }
+            state = next;
+            revision = done.revision();
+            return this;
+        });
+    }
+}

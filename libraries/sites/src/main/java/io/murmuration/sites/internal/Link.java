@@ -1,0 +1,135 @@
+package io.murmuration.sites.internal;
+
+import io.murmuration.consensus.Candidacy;
+import io.murmuration.consensus.Election;
+import io.murmuration.consensus.ElectionListener;
+import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.internal.client.GroupClient;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies one site while this node leads the election of that site. Thread-safe. */
+final class Link implements ElectionListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+
+    /** After so many failures in a row another node tries, which may have a way to the site. */
+    private static final int TRIES = 3;
+
+    /** The pause after a failure is this much longer than the one before. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final Links.Home home;
+    private final LinkSettings link;
+    private final Supplier<CompletionStage<SourceSite>> open;
+    private @Nullable Candidacy candidacy;
+    private @Nullable Leadership leading;
+    private @Nullable Pull pull;
+    private int failures;
+
+    Link(Links.Home home, LinkSettings link, Supplier<CompletionStage<SourceSite>> open) {
+        this.home = home;
+        this.link = link;
+        this.open = open;
+    }
+
+    synchronized void campaign(Election election) {
+        candidacy = election.campaign("", this);
+    }
+
+    @Override
+    public void started(Leadership leadership) {
+        synchronized (this) {
+            leading = leadership;
+            failures = 0;
+        }
+        LOG.info("this node copies a site: site={}", link.site());
+        attempt(leadership, "", 0);
+    }
+
+    @Override
+    public void stopped(String why) {
+        Pull running;
+        synchronized (this) {
+            leading = null;
+            running = pull;
+            pull = null;
+        }
+        if (running != null) {
+            running.stop();
+        }
+    }
+
+    private synchronized boolean leads(Leadership leadership) {
+        return leading != null && leading.epoch() == leadership.epoch();
+    }
+
+    /** @param failed attempts in a row, the last of which had this problem */
+    private void attempt(Leadership leadership, String problem, int failed) {
+        CopyWriter.claim(home, link, leadership, problem).whenComplete((writer, failure) -> {
+            Runnable next = failed >= TRIES
+                    ? this::resign
+                    : failure != null ? () -> failed(leadership, failure, false) : () -> connect(leadership, writer);
+            home.kv().timing().after(PAUSE.multipliedBy(failed), () -> {
+                if (leads(leadership)) {
+                    next.run();
+                }
+            });
+        });
+    }
+
+    private void connect(Leadership leadership, CopyWriter writer) {
+        open.get().whenComplete((source, failure) -> {
+            if (failure == null) {
+                pull(leadership, source, writer);
+            } else {
+                failed(leadership, failure, false);
+            }
+        });
+    }
+
+    private synchronized void resign() {
+        if (candidacy != null) {
+            candidacy.resign();
+        }
+    }
+
+    private void pull(Leadership leadership, SourceSite source, CopyWriter writer) {
+        Pull next = new Pull(home, link, source, writer);
+        synchronized (this) {
+            if (!leads(leadership)) {
+                source.close().run();
+                return;
+            }
+            pull = next;
+        }
+        next.start().whenComplete((stopped, failure) -> {
+            next.stop();
+            source.close().run();
+            if (failure != null) {
+                failed(leadership, failure, next.hasWorked());
+            }
+        });
+    }
+
+    private void failed(Leadership leadership, Throwable failure, boolean hasWorked) {
+        int failed;
+        synchronized (this) {
+            if (!leads(leadership)) {
+                return;
+            }
+            pull = null;
+            failures = hasWorked ? 1 : failures + 1;
+            failed = failures;
+        }
+        Throwable cause = GroupClient.causeOf(failure);
+        String problem = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        LOG.warn("a site is not copied, and will be read again: site={} reason={}", link.site(), problem);
+        attempt(leadership, problem, failed);
+    }
+}

@@ -1,0 +1,151 @@
+package io.murmuration.sites.internal;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.SettingsReader;
+import io.murmuration.membership.member.Address;
+import io.murmuration.services.api.ServiceDefinition;
+import io.murmuration.services.catalog.InstanceCodec;
+import io.murmuration.services.catalog.SiteKeys;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * The settings of one link. {@code reference.conf} explains each value.
+ *
+ * @param ranges the keys that are copied, which do not overlap
+ */
+public record LinkSettings(
+        String site,
+        List<String> addresses,
+        boolean fixedAddresses,
+        String keys,
+        List<KeyRange> ranges,
+        Duration maxAge,
+        long maxBytes) {
+
+    /** The configuration path of the settings. */
+    public static final String ROOT = "murmuration.sites";
+
+    /** The prefixes of the toolkit's own keys: locks, users, tokens, copies and the like. */
+    public static final List<Bytes> INTERNAL = List.of(Bytes.of("/_"), Bytes.of("murmuration/"));
+
+    private static final int MOST_SITES = 32;
+    private static final int MOST_RANGES = 1_000;
+
+    private static final String DEFAULTS = """
+            addresses = [], fixed-addresses = off, keys = "", services = [], prefixes = []
+            max-age = 1 minute, max-size = 32 MiB
+            """;
+
+    /**
+     * Reads all links of an application's configuration.
+     *
+     * @throws IllegalArgumentException naming the key, its value and what is allowed
+     */
+    public static List<LinkSettings> from(Config application) {
+        ConfigObject sites = SettingsReader.block(application, ROOT).root();
+        if (sites.size() > MOST_SITES) {
+            throw new IllegalArgumentException(ROOT + " has " + sites.size() + " sites: the limit is " + MOST_SITES);
+        }
+        List<LinkSettings> links = new ArrayList<>();
+        for (String site : new TreeSet<>(sites.keySet())) {
+            if (!(sites.get(site) instanceof ConfigObject block)) {
+                throw new IllegalArgumentException(ROOT + "." + site + " must be a block { … } with addresses");
+            }
+            Config defaults = ConfigFactory.parseString(DEFAULTS);
+            SettingsReader read =
+                    new SettingsReader(ROOT + "." + site, block.toConfig().withFallback(defaults));
+            read.refuseUnknown(new TreeSet<>(defaults.root().keySet()));
+            links.add(of(explained(ROOT, () -> SiteKeys.checkedName(site)), read));
+        }
+        return links;
+    }
+
+    private static LinkSettings of(String site, SettingsReader read) {
+        String root = ROOT + "." + site;
+        List<String> addresses = read.textsOrOne("addresses");
+        if (addresses.isEmpty()) {
+            throw read.bad("addresses", "host:port of one or more voters of that site");
+        }
+        addresses.forEach(address -> explained(root + ".addresses", () -> Address.parse(address)));
+        String keys = read.text("keys");
+        explained(
+                root + ".keys",
+                () -> SecuritySettings.from(ConfigFactory.parseMap(
+                        Map.of(SecuritySettings.ROOT + ".keys", keys, SecuritySettings.ROOT + ".accept-open", false))));
+        Duration maxAge = read.duration("max-age");
+        if (maxAge.compareTo(Duration.ofSeconds(2)) < 0 || maxAge.compareTo(Duration.ofDays(30)) > 0) {
+            throw read.bad("max-age", "from 2 s to 30 days");
+        }
+        long maxBytes = read.bytes("max-size");
+        if (maxBytes < 1_024) {
+            throw read.bad("max-size", "1 KiB or more");
+        }
+        return new LinkSettings(
+                site, addresses, read.onOff("fixed-addresses"), keys, ranges(root, read), maxAge, maxBytes);
+    }
+
+    private static <T> T explained(String key, Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static List<KeyRange> ranges(String root, SettingsReader read) {
+        SortedSet<Bytes> services = new TreeSet<>();
+        for (String service : read.textsOrOne("services")) {
+            explained(root + ".services", () -> ServiceDefinition.checkedName(service));
+            services.add(InstanceCodec.prefix(service.equals("*") ? "" : service));
+        }
+        SortedSet<Bytes> prefixes = new TreeSet<>();
+        read.texts("prefixes").forEach(prefix -> prefixes.add(Bytes.of(prefix)));
+        if (prefixes.stream().anyMatch(prefix -> INTERNAL.stream().anyMatch(prefix::startsWith))) {
+            throw read.bad("prefixes", "without /_ and murmuration/, as the toolkit's own keys are never copied");
+        }
+        if (services.size() + prefixes.size() > MOST_RANGES || (services.isEmpty() && prefixes.isEmpty())) {
+            throw new IllegalArgumentException(root + " must name 1 to " + MOST_RANGES + " services and prefixes");
+        }
+        List<KeyRange> ranges = widest(services);
+        for (KeyRange range : widest(prefixes)) {
+            KeyRange rest = range;
+            for (Bytes internal : INTERNAL) {
+                if (rest.contains(internal)) {
+                    ranges.add(new KeyRange(rest.from(), internal));
+                    rest = new KeyRange(
+                            Objects.requireNonNull(KeyRange.prefix(internal).to()), rest.to());
+                }
+            }
+            ranges.add(rest);
+        }
+        return List.copyOf(ranges);
+    }
+
+    /** Returns the ranges of those prefixes that do not begin with another one. */
+    private static List<KeyRange> widest(SortedSet<Bytes> prefixes) {
+        List<KeyRange> ranges = new ArrayList<>();
+        for (Bytes prefix : prefixes) {
+            if (ranges.isEmpty() || !ranges.get(ranges.size() - 1).contains(prefix)) {
+                ranges.add(KeyRange.prefix(prefix));
+            }
+        }
+        return ranges;
+    }
+
+    /** Returns how often the site is asked whether the copy is still current. */
+    Duration beat() {
+        return Duration.ofMillis(Math.min(5_000, maxAge.toMillis() / 4));
+    }
+}

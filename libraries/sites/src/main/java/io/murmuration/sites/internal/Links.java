@@ -1,0 +1,72 @@
+package io.murmuration.sites.internal;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Election;
+import io.murmuration.consensus.Kv;
+import io.murmuration.membership.Membership;
+import io.murmuration.membership.Surroundings;
+import io.murmuration.services.internal.Members;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the links of a node. */
+public final class Links {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+
+    /** The cluster that keeps the copies, and this node of it. */
+    record Home(Kv kv, String node, LongSupplier wallMillis) {}
+
+    private Links() {}
+
+    /** Lets this node campaign for each of the links, as soon as it is a member. */
+    public static void start(ActorSystem<?> system, List<LinkSettings> links) {
+        start(
+                system,
+                links,
+                link -> CompletableFuture.supplyAsync(
+                        () -> SourceSite.open(link), system.dispatchers().lookup(DispatcherSelector.blocking())));
+    }
+
+    /** @param open connects to the site of a link */
+    static void start(
+            ActorSystem<?> system, List<LinkSettings> links, Function<LinkSettings, CompletionStage<SourceSite>> open) {
+        Coordination coordination = Coordination.get(system);
+        if (!isMember(coordination)) {
+            LOG.warn(
+                    "settings without effect: key={} advice=give them to members, as a client copies no site",
+                    LinkSettings.ROOT);
+            return;
+        }
+        Members members = Members.of(Membership.get(system));
+        members.whenJoined(() -> {
+            Home home = new Home(coordination.kv(), members.view().self(), wallMillis(system));
+            for (LinkSettings settings : links) {
+                Link link = new Link(home, settings, () -> open.apply(settings));
+                link.campaign(election(coordination, settings.site()));
+                system.getWhenTerminated().thenRun(() -> link.stopped("this node has ended"));
+            }
+        });
+    }
+
+    static boolean isMember(Coordination coordination) {
+        return coordination.settings().contacts().addresses().isEmpty();
+    }
+
+    static Election election(Coordination coordination, String site) {
+        return coordination.election("sites/" + site);
+    }
+
+    /** Returns the wall clock of a node. */
+    public static LongSupplier wallMillis(ActorSystem<?> system) {
+        LongSupplier micros = Surroundings.of(system).wallMicros();
+        return () -> micros.getAsLong() / 1_000;
+    }
+}

@@ -1,0 +1,99 @@
+package io.murmuration.sites.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.command.Limits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class BacklogTest {
+
+    private static LinkSettings link(String settings) {
+        return LinkSettings.from(
+                        ConfigFactory.parseString("murmuration.sites.west { addresses = \"w:1\", " + settings + "}"))
+                .get(0);
+    }
+
+    private static List<List<String>> round(Backlog backlog) {
+        List<List<String>> batches = new ArrayList<>();
+        backlog.beginRound();
+        while (!backlog.isRoundOver()) {
+            batches.add(backlog.nextBatch().stream()
+                    .map(op -> op instanceof Op.Put put
+                            ? "+" + put.key().utf8()
+                            : "-" + ((Op.Delete) op).range().from().utf8())
+                    .map(text -> text.replace("/_sites/west/", ""))
+                    .toList());
+        }
+        return batches;
+    }
+
+    @Test
+    void onlyDifferencesAreWrittenAndAnInstanceIsNeverWithoutItsMark() {
+        Backlog backlog = new Backlog(link("services = [s]"));
+        Stream.of("same", "other", "z", "z maintenance").forEach(key -> backlog.put(Bytes.of(key), Bytes.of("1")));
+        Stream.of("same", "a", "a maintenance")
+                .forEach(key -> backlog.present(Bytes.of("/_sites/west/" + key), Bytes.of("1")));
+        backlog.present(Bytes.of("/_sites/west/other"), Bytes.of("2"));
+
+        assertThat(round(backlog)).containsExactly(List.of("+z maintenance", "+z", "+other", "-a", "-a maintenance"));
+    }
+
+    @Test
+    void aKeyThatIsTooLargeIsCountedAndItsOldValueGoes() {
+        Backlog backlog = new Backlog(link("services = [s]"));
+        backlog.put(Bytes.of("k"), Bytes.of("1"));
+        round(backlog);
+        backlog.put(Bytes.of("k"), Bytes.wrap(new byte[Limits.VALUE_BYTES + 1]));
+        backlog.put(Bytes.of("k".repeat(Limits.KEY_BYTES)), Bytes.of("1"));
+        assertThat(round(backlog)).containsExactly(List.of("-k"));
+        assertThat(List.of(backlog.keys(), backlog.leftOut())).containsExactly(0, 2);
+
+        backlog.put(Bytes.of("k"), Bytes.wrap(new byte[Limits.VALUE_BYTES]));
+        backlog.put(Bytes.of("l"), Bytes.wrap(new byte[Limits.VALUE_BYTES]));
+        assertThat(round(backlog)).containsExactly(List.of("+l"), List.of("+k"));
+        assertThat(List.of(backlog.keys(), backlog.leftOut())).containsExactly(2, 1);
+    }
+
+    @Test
+    void noPrefixCoversKeysOfTheToolkit() {
+        for (String prefixes : List.of("\"\"", "\"/\", m, \"/a\"")) {
+            List<KeyRange> ranges = link("prefixes = [" + prefixes + "]").ranges();
+            for (String key :
+                    List.of("/_", "/_locks/a#1", "/_sites/north/k", "/_services/s/a", "murmuration/autopilot/paused")) {
+                assertThat(ranges).as(key).noneMatch(range -> range.contains(Bytes.of(key)));
+            }
+            for (String key : List.of("/", "/^", "/`", "/a", "murmuration", "murmuration0")) {
+                assertThat(ranges)
+                        .as(key)
+                        .filteredOn(range -> range.contains(Bytes.of(key)))
+                        .hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void invalidSettingsAreRefusedWithTheirKeys() {
+        Map.of(
+                        "prefixes = [\"/_locks/\"]", "west.prefixes",
+                        "services = []", "must name 1 to 1000",
+                        "services = [\"a/b\"]", "west.services",
+                        "services = [s], addresses = []", "west.addresses",
+                        "services = [s], addresses = \"w:x\"", "west.addresses",
+                        "services = [s], max-age = 1 s", "west.max-age",
+                        "services = [s], keys = no-such.keys", "west.keys",
+                        "service = [s]", "did you mean murmuration.sites.west.services",
+                        "services = [s] }, murmuration.sites.West { addresses = x", "the name of a site")
+                .forEach((settings, message) -> assertThatThrownBy(() -> link(settings))
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining(message));
+    }
+}

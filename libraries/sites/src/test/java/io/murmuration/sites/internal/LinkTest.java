@@ -1,0 +1,343 @@
+package io.murmuration.sites.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorSystem;
+import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.ElectionListener;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.internal.client.PagedRead;
+import io.murmuration.services.Balancer;
+import io.murmuration.services.Services;
+import io.murmuration.services.api.Balancing;
+import io.murmuration.services.api.ServiceDefinition;
+import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.SiteState;
+import io.murmuration.sites.SiteStatus;
+import io.murmuration.sites.Sites;
+import io.murmuration.testkit.cluster.Cluster;
+import io.murmuration.testkit.cluster.ClusterSettings;
+import io.murmuration.testkit.cluster.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Two clusters in virtual time, whose members have the same names. East copies west. */
+@Tag("slow")
+class LinkTest {
+
+    private static final String SETTINGS = """
+            // tag::link-settings
+            murmuration.sites.west {
+              addresses = "west-1:7300, west-2:7300"
+              services = [billing]
+              prefixes = ["prices/"]
+            }
+            murmuration.services.failover.billing = [west]
+            // end::link-settings
+            """;
+
+    private final Cluster east =
+            Cluster.start(new ClusterSettings(3, 1, "murmuration.services.failover.billing = [north, west]"));
+    private volatile Cluster west = Cluster.start(new ClusterSettings(3, 2, ""));
+    private String more = "";
+
+    // tag::read-a-site
+    static CompletionStage<List<ServiceInstance>> billingInTheWest(ActorSystem<?> system) {
+        return Services.get(system).site("west").find("billing");
+    }
+
+    static CompletionStage<Optional<KeyValue>> priceOfTea(ActorSystem<?> system) {
+        return Sites.get(system).kv("west").get("prices/tea");
+    }
+    // end::read-a-site
+
+    @AfterEach
+    void close() {
+        east.close();
+        west.close();
+    }
+
+    /** The link is the client of west's third node, which a test can cut off. */
+    private void link(Node node) {
+        Links.start(node.system(), LinkSettings.from(ConfigFactory.parseString(SETTINGS + more)), link -> {
+            Coordination far = west.node(3).coordination();
+            return CompletableFuture.completedStage(new SourceSite(
+                    far.kv(), () -> far.admin().status().thenApply(status -> status.clusterId()), () -> {}));
+        });
+    }
+
+    private void linkAll() {
+        east.nodes().forEach(this::link);
+        await("the first copy", () -> state().filter(SiteState::complete).isPresent());
+    }
+
+    private void pass(Duration time) {
+        for (long left = time.toMillis(); left > 0; left -= 100) {
+            west.time().advance(Duration.ofMillis(100));
+            east.time().advance(Duration.ofMillis(100));
+        }
+    }
+
+    private void await(String what, BooleanSupplier condition) {
+        for (int step = 0; !condition.getAsBoolean(); step++) {
+            assertThat(step).as(() -> what + ": " + state()).isLessThan(900);
+            pass(Duration.ofMillis(100));
+        }
+    }
+
+    private static Node any(Cluster cluster) {
+        return cluster.nodes().stream()
+                .filter(node -> node.state() == Node.State.RUNNING)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Kv kv(Cluster cluster) {
+        return any(cluster).coordination().kv();
+    }
+
+    private Optional<SiteState> state() {
+        return east.await(kv(east).get("/_site/west")).map(SiteState::decode);
+    }
+
+    private SiteStatus status() {
+        return east.await(Sites.get(any(east).system()).status()).get(0);
+    }
+
+    private static Map<String, String> keys(Cluster cluster, String prefix) {
+        Map<String, String> keys = new TreeMap<>();
+        cluster.await(PagedRead.read(kv(cluster), KeyRange.prefix(Bytes.of(prefix))))
+                .entries()
+                .forEach(entry -> keys.put(
+                        entry.key().utf8().substring(prefix.length()),
+                        entry.value().utf8()));
+        return keys;
+    }
+
+    private void awaitEqual() {
+        await("the copy is equal", () -> keys(east, "/_sites/west/prices/").equals(keys(west, "prices/")));
+    }
+
+    private void fill(String prefix, int count) {
+        for (int from = 0; from < count; from += 100) {
+            west.await(kv(west).commit(Txn.of(IntStream.range(from, from + 100)
+                    .mapToObj(i -> Op.put(prefix + i, "v"))
+                    .toArray(Op[]::new))));
+        }
+    }
+
+    private static void register(Cluster cluster, int node, String address) {
+        cluster.await(Services.get(cluster.node(node).system())
+                .register(ServiceDefinition.of("billing", 8080).at(address))
+                .registered());
+    }
+
+    private static String next(Balancer balancer) {
+        return balancer.next().map(ServiceInstance::address).orElse("none");
+    }
+
+    @Test
+    void whatTheLinkNamesIsCopiedAndFollowedAndNothingElse() {
+        ActorSystem<?> system = east.node(2).system();
+        assertThatThrownBy(() -> east.await(priceOfTea(system))).hasMessageContaining("no site 'west' is linked");
+        west.await(kv(west).put("prices/tea", "3"));
+        west.await(kv(west).put("wages/ann", "9"));
+        register(west, 1, "10.0.2.1");
+        linkAll();
+        List<String> told = new CopyOnWriteArrayList<>();
+        Sites.get(system)
+                .kv("west")
+                .watch(
+                        "",
+                        change -> told.add(change.entry().key().utf8() + "="
+                                + change.entry().value().utf8()));
+
+        assertThat(east.await(priceOfTea(system)).orElseThrow().value().utf8()).isEqualTo("3");
+        assertThat(east.await(billingInTheWest(system)))
+                .extracting(ServiceInstance::node)
+                .containsExactly("node-1 at west");
+        assertThat(keys(east, "/_sites/west/")).containsOnlyKeys("prices/tea", "/_services/billing/node-1:8080");
+
+        west.await(kv(west).delete("prices/tea"));
+        west.await(Services.get(west.node(1).system()).beginMaintenance("billing", "node-1:8080", "disk"));
+        await("maintenance", () -> east.await(billingInTheWest(system)).isEmpty());
+        pass(Duration.ofSeconds(20));
+        assertThat(told).containsExactly("prices/tea=3", "prices/tea=");
+        assertThat(status().age()).isLessThan(Duration.ofSeconds(6));
+        assertThatThrownBy(() -> east.await(kv(east).put("/_sites/west/prices/tea", "0")))
+                .hasMessageContaining("reserved");
+    }
+
+    @Test
+    void anEmptyPrefixCopiesNoLockNoCopyAndNoSession() {
+        more = "murmuration.sites.west { prefixes = [\"\"], services = [] }";
+        register(west, 1, "10.0.2.1");
+        west.await(kv(west).commitSite(Txn.of(Op.put("/_sites/north/k", "v"))));
+        Coordination far = west.node(1).coordination();
+        far.election("boss").campaign("", new ElectionListener() {
+            @Override
+            public void started(Leadership leadership) {}
+
+            @Override
+            public void stopped(String why) {}
+        });
+        west.await(
+                far.kv().put(Bytes.of("/bound"), Bytes.of("v"), west.await(far.openSession(Duration.ofSeconds(30)))));
+        linkAll();
+
+        assertThat(keys(west, "/_elections/")).isNotEmpty();
+        assertThat(keys(east, "/_sites/west/")).containsOnlyKeys("/bound");
+        assertThat(east.await(kv(east).get("/_sites/west//bound")).orElseThrow().session())
+                .isZero();
+    }
+
+    @Test
+    void aBalancerFailsOverAndBackAndLeavesACopyThatIsTooOld() {
+        more = "murmuration.sites.west.max-age = 20 s";
+        register(west, 1, "10.0.2.1");
+        register(east, 1, "10.0.1.1");
+        linkAll();
+        Services services = Services.get(east.node(2).system());
+        Balancer balancer = east.await(services.balancer("billing", Balancing.ROUND_ROBIN));
+        assertThat(List.of(next(balancer), next(balancer))).containsOnly("10.0.1.1");
+
+        // The instance in the west has the same id, and its member the same name.
+        east.faults().crash(east.node(1));
+        await("the failover", () -> next(balancer).equals("10.0.2.1"));
+
+        west.faults().isolate(west.node(3));
+        pass(Duration.ofSeconds(8));
+        assertThat(next(balancer)).isEqualTo("10.0.2.1");
+        await("the copy is too old", () -> next(balancer).equals("none"));
+        assertThat(status().fresh()).isFalse();
+        assertThat(status().age()).isBetween(Duration.ofSeconds(20), Duration.ofSeconds(21));
+        assertThat(east.await(services.site("west").find("billing"), Duration.ofMillis(100)))
+                .hasSize(1);
+        await("the problem is named", () -> !status().problem().isEmpty());
+
+        west.faults().heal();
+        await("the copy is fresh", () -> next(balancer).equals("10.0.2.1"));
+        assertThat(status().problem()).isEmpty();
+        register(east, 3, "10.0.1.3");
+        await("the way back", () -> next(balancer).equals("10.0.1.3"));
+    }
+
+    @Test
+    void aCrashedInstanceLeavesTheCopyWhenItsSessionEnds() {
+        register(west, 1, "10.0.2.1");
+        linkAll();
+        west.faults().crash(west.node(1));
+        Duration crashed = west.time().elapsed();
+        await(
+                "it is gone",
+                () -> east.await(billingInTheWest(east.node(1).system())).isEmpty());
+        assertThat(west.time().elapsed().minus(crashed)).isLessThan(Duration.ofSeconds(15));
+    }
+
+    @Test
+    void theCopyIsNeverEmptyThroughCompactionAKillInABatchAndANewCluster() {
+        fill("prices/old", 300);
+        linkAll();
+        Node copier = east.nodes().stream()
+                .filter(node -> node.name().equals(status().node()))
+                .findFirst()
+                .orElseThrow();
+        Node other = east.node(copier.name().equals("node-1") ? 2 : 1);
+        Set<Bytes> present = ConcurrentHashMap.newKeySet();
+        AtomicInteger fewest = new AtomicInteger(300);
+        AtomicBoolean armed = new AtomicBoolean();
+        Sites.get(other.system()).kv("west").watch("", change -> {
+            if (change.isDelete()) {
+                present.remove(change.entry().key());
+                fewest.accumulateAndGet(present.size(), Math::min);
+            } else if (present.add(change.entry().key()) && armed.getAndSet(false)) {
+                // Faults are for the test's thread. This ends the node's part as abruptly.
+                copier.system().terminate();
+            }
+        });
+
+        west.faults().isolate(west.node(3));
+        west.leader();
+        fill("prices/new", 3_000);
+        west.await(kv(west).delete(KeyRange.prefix(Bytes.of("prices/old"))));
+        west.await(kv(west).compact(west.await(kv(west).put("prices/last", "v"))));
+        armed.set(true);
+        west.faults().heal();
+        for (int step = 0; armed.get() && step < 300; step++) {
+            pass(Duration.ofMillis(100));
+        }
+        east.faults().crash(copier);
+        assertThat(present.size()).as("keys when the node has died").isBetween(301, 3_000);
+        awaitEqual();
+
+        // Its revisions are lower than those that the copy has seen.
+        Cluster former = west;
+        try (former) {
+            Cluster restored = Cluster.start(new ClusterSettings(3, 3, ""));
+            for (int i = 0; i < 300; i++) {
+                restored.await(kv(restored).put("prices/restored" + i, "v"));
+            }
+            west = restored;
+        }
+        awaitEqual();
+        assertThat(fewest).hasValue(300);
+    }
+
+    @Test
+    void aRevisionWithMoreChangesThanATransactionHoldsIsCopied() {
+        fill("prices/", 500);
+        linkAll();
+        west.await(kv(west).delete(KeyRange.prefix(Bytes.of("prices/"))));
+        awaitEqual();
+        assertThat(status().problem()).isEmpty();
+    }
+
+    @Test
+    void aSiteThatOutgrowsTheLimitLeavesTheCopyAsItIs() {
+        more = "murmuration.sites.west.max-size = 1 KiB";
+        west.await(kv(west).put("prices/tea", "3"));
+        linkAll();
+        west.await(kv(west).put("prices/list", "x".repeat(2_000)));
+        await("the problem is named", () -> status().problem().contains("raise murmuration.sites.west.max-size"));
+        assertThat(keys(east, "/_sites/west/")).containsOnlyKeys("prices/tea");
+        west.await(kv(west).put("prices/list", "short"));
+        awaitEqual();
+    }
+
+    @Test
+    void aCopyOutlastsItsNodeAndGoesWhenThatRunsWithoutTheSetting() {
+        fill("prices/", 300);
+        link(east.node(3));
+        awaitEqual();
+        east.faults().crash(east.node(3));
+        east.time().advance(Duration.ofMinutes(11));
+        assertThat(keys(east, "/_sites/west/")).hasSize(300);
+
+        east.faults().restart(east.node(3));
+        east.time().advance(Duration.ofSeconds(25));
+        assertThat(keys(east, "/_site")).isEmpty();
+    }
+}
