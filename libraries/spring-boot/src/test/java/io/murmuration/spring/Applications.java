@@ -4,8 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Applications of one process, each with a node of its own. */
@@ -32,10 +36,30 @@ final class Applications {
     }
 
     static SpringApplicationBuilder builder(Class<?> type) {
-        return new SpringApplicationBuilder(type)
+        SpringApplicationBuilder builder = new SpringApplicationBuilder(type)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
                 .properties(Map.of("spring.main.log-startup-info", "false"));
+        SpringApplication application = builder.application();
+        application.setListeners(application.getListeners().stream()
+                .<ApplicationListener<?>>map(
+                        each -> each instanceof LoggingApplicationListener ? new LogInTurn() : each)
+                .toList());
+        return builder;
+    }
+
+    /**
+     * Each application that starts resets the one Logback context of this process, whose list of
+     * listeners is not thread-safe. Tests start applications at once, so these take turns.
+     */
+    private static final class LogInTurn extends LoggingApplicationListener {
+
+        @Override
+        public void onApplicationEvent(ApplicationEvent event) {
+            synchronized (LogInTurn.class) {
+                super.onApplicationEvent(event);
+            }
+        }
     }
 
     static String[] arguments(String... settings) {
