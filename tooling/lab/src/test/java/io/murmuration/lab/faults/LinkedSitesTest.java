@@ -161,7 +161,10 @@ class LinkedSitesTest {
     }
 
     private void startWest(String data) throws IOException {
-        start("west", "alpha", "--keys alpha.keys --data " + data + " --http " + WEST + ":7180");
+        start(
+                "west",
+                "alpha",
+                "--keys alpha.keys --raft " + WEST + ":7300 --data " + data + " --http " + WEST + ":7180");
         eventually("west runs", () -> west("raft status"));
     }
 
