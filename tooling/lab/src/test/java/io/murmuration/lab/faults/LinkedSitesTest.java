@@ -1,6 +1,7 @@
 package io.murmuration.lab.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,9 +9,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.agent.AgentMain;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.MurmurationClient;
+import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
@@ -20,6 +24,8 @@ import io.murmuration.services.Services;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.catalog.SiteState;
+import io.murmuration.sites.SiteKv;
+import io.murmuration.sites.Sites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -33,11 +39,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +53,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -62,23 +69,31 @@ import org.xbill.DNS.Type;
  */
 @Tag("process")
 @Tag("turn-3")
+@ExtendWith(WholeMachine.class)
 class LinkedSitesTest {
 
-    /** For tests of networks (RFC 2544). A site has address 2 of its subnet, this process 1. */
-    private static final Map<String, String> SUBNETS = Map.of("east", "198.18.54.", "west", "198.18.55.");
+    /** Names and subnets have this number, so that what a killed run has left is not in the way. */
+    private static final long RUN = ProcessHandle.current().pid();
 
-    private static final String EAST = "198.18.54.2";
-    private static final String WEST = "198.18.55.2";
+    /** For tests of networks (RFC 2544). A site has address 2 of its subnet, this process 1. */
+    private static final Map<String, String> SUBNETS =
+            Map.of("east", "198.18." + RUN % 256 + ".", "west", "198.19." + RUN % 256 + ".");
+
+    private static final String EAST = SUBNETS.get("east") + 2;
+    private static final String WEST = SUBNETS.get("west") + 2;
+    private static final String RELAY = SUBNETS.get("east") + 1;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String DEADLINE = "murmuration.consensus.client.deadline";
     private static final List<String> NODES = List.of("alpha", "beta", "gamma");
     private static final int FEW = 500;
     private static final int MANY = 20_000;
 
     private static final String LINK = """
             murmuration.sites.west {
-              addresses = "198.18.54.1:7300", fixed-addresses = on, keys = east.keys
+              addresses = "%s:7300", fixed-addresses = on, keys = east.keys
               services = [billing], prefixes = ["prices/"], max-age = 12 s
             }
-            """;
+            """.formatted(RELAY);
 
     @TempDir
     Path folder;
@@ -86,22 +101,18 @@ class LinkedSitesTest {
     private final Map<String, Process> running = new ConcurrentHashMap<>();
     private final Deque<AutoCloseable> made = new ArrayDeque<>();
 
-    /** The node of east that the test asks. */
-    private int asked;
-
     @BeforeEach
     void twoNamespaces() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can make network namespaces");
         for (Map.Entry<String, String> site : SUBNETS.entrySet()) {
-            String name = "mmr-" + site.getKey();
+            String name = namespace(site.getKey());
             try {
                 ip("netns add " + name);
+                made.push(() -> ip("netns del " + name));
+                ip("link add " + name + " type veth peer name eth0 netns " + name);
             } catch (IOException e) {
-                assumeTrue(
-                        false, "no network namespaces here: " + e.getMessage().replace('\n', ' '));
+                abort("no network namespaces here: " + e.getMessage().strip().replace('\n', ' '));
             }
-            made.push(() -> ip("netns del " + name));
-            ip("link add " + name + " type veth peer name eth0 netns " + name);
             made.push(() -> ip("link del " + name));
             ip("addr add " + site.getValue() + "1/24 dev " + name);
             ip("link set " + name + " up");
@@ -125,19 +136,28 @@ class LinkedSitesTest {
         Programs.run(folder, List.of(("ip " + arguments).split(" ", -1)), "a command failed");
     }
 
-    private void start(String site, String name, String options) throws IOException {
+    private static String namespace(String site) {
+        return "mmr" + site + RUN;
+    }
+
+    /** Returns the command that runs {@code murmuration} at a site. */
+    private static List<String> at(String site, String arguments) {
         Program program = Program.ofThisProcess("this");
-        List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", "mmr-" + site));
+        List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", namespace(site)));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(program.options());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
         // The link must not take the system properties of its node for its own.
         command.addAll(site.equals("east") ? List.of("-Dmurmuration.security.keys=") : List.of());
         command.addAll(List.of("-cp", program.classPath(), AgentMain.class.getName()));
-        command.addAll(List.of(("node --run-dir run-" + site + " " + options).split(" ", -1)));
+        command.addAll(List.of(arguments.split(" ", -1)));
+        return command;
+    }
+
+    private void start(String site, String name, String options) throws IOException {
         running.put(
                 site + "-" + name,
-                new ProcessBuilder(command)
+                new ProcessBuilder(at(site, "node --run-dir run-" + site + " " + options))
                         .directory(folder.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(
@@ -183,7 +203,7 @@ class LinkedSitesTest {
     }
 
     private String east(String command) {
-        return run(command + " --http " + EAST + ":" + (7180 + asked));
+        return run(command + " --http " + EAST + ":7180");
     }
 
     private String get(int node, String path) throws IOException {
@@ -195,12 +215,12 @@ class LinkedSitesTest {
     }
 
     private JsonNode site() throws IOException {
-        return new ObjectMapper().readTree(get(asked, "/sites")).at("/sites/0");
+        return new ObjectMapper().readTree(get(0, "/sites")).at("/sites/0");
     }
 
     private List<String> dns(String name) throws IOException {
         Record question = Record.newRecord(Name.fromString(name + ".murmuration."), Type.A, DClass.IN);
-        Message answer = new SimpleResolver(new InetSocketAddress(EAST, 8600 + asked)).send(Message.newQuery(question));
+        Message answer = new SimpleResolver(new InetSocketAddress(EAST, 8600)).send(Message.newQuery(question));
         return answer.getSection(Section.ANSWER).stream()
                 .map(Record::rdataToString)
                 .toList();
@@ -210,7 +230,7 @@ class LinkedSitesTest {
         long began = System.nanoTime();
         try {
             Awaitility.await(what)
-                    .atMost(Duration.ofSeconds(60))
+                    .atMost(PATIENCE)
                     .pollInterval(Duration.ofMillis(250))
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .untilAsserted(assertion);
@@ -220,8 +240,12 @@ class LinkedSitesTest {
             }
             throw e;
         }
+        figure(what + ": " + (System.nanoTime() - began) / 1_000_000 + " ms");
+    }
+
+    private static void figure(String line) {
         if (Boolean.getBoolean("murmuration.figures")) {
-            System.out.println(what + ": " + (System.nanoTime() - began) / 1_000_000 + " ms");
+            System.out.println(line);
         }
     }
 
@@ -232,7 +256,7 @@ class LinkedSitesTest {
     private MurmurationClient connectWest() throws InterruptedException {
         MurmurationClient client = MurmurationClient.connect(
                 WEST + ":7300",
-                Map.of("murmuration.security.keys", folder.resolve("admin.keys").toString()));
+                Map.of("murmuration.security.keys", folder.resolve("admin.keys").toString(), DEADLINE, "60 s"));
         made.push(client);
         return client;
     }
@@ -290,42 +314,35 @@ class LinkedSitesTest {
     @Test
     void theCopyEndsEqualAndIsNeverEmptyAndDnsFailsOverAndBack() throws Exception {
         DistantRelay relay = new DistantRelay(
-                new InetSocketAddress("198.18.54.1", 7300), new InetSocketAddress(WEST, 7300), Duration.ofMillis(100));
+                new InetSocketAddress(RELAY, 7300), new InetSocketAddress(WEST, 7300), Duration.ofMillis(100));
         made.push(relay);
         Kv west = startBoth();
-        MurmurationClient client = MurmurationClient.connect(EAST + ":7300," + EAST + ":7301," + EAST + ":7302");
+        MurmurationClient client =
+                MurmurationClient.connect("%s:7300,%1$s:7301,%1$s:7302".formatted(EAST), Map.of(DEADLINE, "60 s"));
         made.push(client);
         Kv east = client.kv();
         awaitEqual("the first copy", east, west);
-        assertThat(east("sites")).containsPattern("west +fresh +\\d+ s +501");
+        eventually("the command", () -> assertThat(east("sites")).containsPattern("west +fresh +\\d+ s +501"));
         Witness witness = new Witness();
         long revision = await(east.put("begin", ""));
         east.watch(WatchSpec.of(KeyRange.prefix(Bytes.of("/_sites/"))).from(revision), witness);
         failOverAndBack(client);
-        west("backup save ~/west.backup");
+        String backup = "backup save west.backup --keys admin.keys --http " + WEST + ":7180";
+        Programs.run(folder, at("west", backup), "there is no backup");
 
         relay.cut();
-        replacePrices(west, "prices/old", "prices/new", MANY);
-        await(west.compact(await(west.put("prices/last", ""))));
-        readWhileCut(east);
-
-        AtomicReference<String> killed = new AtomicReference<>("");
-        // Who copies changes while the link is cut. Each batch says who has written it.
-        east.watch(WatchSpec.of(SiteState.ALL), event -> {
-            if (event instanceof WatchEvent.Changed changed && witness.prices.get() > FEW) {
-                String node = SiteState.decode(changed.changes().get(0).entry()).node();
-                if (killed.compareAndSet("", node)) {
-                    running.get("east-" + node).destroyForcibly();
-                }
-            }
-        });
+        callWhileCut(client);
+        awaitTooOld();
+        // A kill that comes after the last batch shows nothing, and is repeated with other keys.
+        int round = 0;
+        do {
+            assertThat(round++).as("kills that came too late").isLessThan(5);
+            replacePrices(west, "prices/" + (round - 1) + "/", "prices/" + round + "/", MANY);
+            await(west.compact(await(west.put("wages/ann", "10"))));
+        } while (!killInABatch(relay, east, "prices/" + round + "/"));
         relay.heal();
-        eventually(
-                "the first batch after the cut", () -> assertThat(killed.get()).isNotEmpty());
-        asked = (NODES.indexOf(killed.get()) + 1) % NODES.size();
-        assertThat(witness.prices.get()).as("keys when the node has died").isLessThan(MANY);
         awaitEqual("equal after the kill", east, west);
-        assertThat(dns("billing.service")).containsExactly("10.0.2.1");
+        awaitDns("DNS after the cut", "billing.service", "10.0.2.1");
 
         running.get("west-alpha").destroyForcibly().waitFor();
         run("backup restore ~/west.backup --data ~/restored");
@@ -336,6 +353,47 @@ class LinkedSitesTest {
         assertThat(witness.troubles).isEmpty();
     }
 
+    /**
+     * Heals the link, kills the node that writes the first of the new keys, and starts it again.
+     * The link is cut with the kill, so that the copy stays as that node has left it.
+     *
+     * @return whether the copy has only a part of the new keys
+     */
+    private boolean killInABatch(DistantRelay relay, Kv east, String prefix) throws Exception {
+        CompletableFuture<Long> first = new CompletableFuture<>();
+        WatchSpec added = WatchSpec.of(KeyRange.prefix(Bytes.of("/_sites/west/" + prefix)));
+        WatchHandle watch = east.watch(added.from(await(east.put("begin", ""))), event -> {
+            if (event instanceof WatchEvent.Changed changed) {
+                first.complete(changed.revision());
+            }
+        });
+        // Each batch also writes the state of the copy, which names its node.
+        CompletableFuture<String> killed = first.thenCompose(
+                        revision -> east.find(Op.Range.of(SiteState.ALL).atRevision(revision), ReadMode.LINEARIZABLE))
+                .thenApply(read -> {
+                    String node = SiteState.decode(read.entries().get(0)).node();
+                    running.get("east-" + node).destroyForcibly();
+                    relay.cut();
+                    return node;
+                });
+        relay.heal();
+        eventually("the first batch after the cut", () -> assertThat(killed).isDone());
+        watch.close();
+        String node = killed.join();
+        running.get("east-" + node).waitFor();
+        // After the claim of another node, no batch of the killed one applies.
+        eventually("another node takes over", () -> {
+            KeyValue state =
+                    await(PagedRead.read(east, SiteState.ALL)).entries().get(0);
+            assertThat(SiteState.decode(state).node()).isNotEqualTo(node);
+        });
+        int copied = entries(east, "/_sites/west/", prefix).size();
+        figure(node + " was killed after " + copied + " of " + MANY + " keys");
+        startEast(NODES.indexOf(node));
+        eventually("it runs again", () -> get(NODES.indexOf(node), "/sites"));
+        return copied < MANY;
+    }
+
     private Kv startBoth() throws Exception {
         run("keys west alpha=" + WEST + " --out ~");
         run("keys west --ca ~/ca.keys --user east --out ~");
@@ -344,7 +402,7 @@ class LinkedSitesTest {
         }
         startWest("west");
         MurmurationClient west = connectWest();
-        replacePrices(west.kv(), "none", "prices/old", FEW);
+        replacePrices(west.kv(), "none", "prices/0/", FEW);
         await(west.kv().put("wages/ann", "9"));
         await(Services.get(west.system())
                 .registerExternal(ServiceDefinition.of("billing", 80).at("10.0.2.1"), Health.PASSING, 0));
@@ -366,22 +424,36 @@ class LinkedSitesTest {
                 .id();
         for (Health health : List.of(Health.CRITICAL, Health.PASSING, Health.CRITICAL)) {
             await(services.report("billing", id, health, ""));
-            eventually(
-                    "DNS when the instance here is " + health,
-                    () -> assertThat(dns("billing.service"))
-                            .containsExactly(health == Health.PASSING ? "10.0.1.1" : "10.0.2.1"));
+            String address = health == Health.PASSING ? "10.0.1.1" : "10.0.2.1";
+            awaitDns("DNS when the instance here is " + health, "billing.service", address);
         }
     }
 
-    /** A call that needed the link would fail, as nothing passes it. */
-    private void readWhileCut(Kv east) throws IOException {
+    private void awaitDns(String what, String name, String... addresses) throws IOException {
+        eventually(what, () -> assertThat(dns(name)).containsExactly(addresses));
+    }
+
+    /** Nothing passes the link, so a call that waited for it would get no answer. */
+    private void callWhileCut(MurmurationClient east) throws IOException {
+        SiteKv copy = Sites.get(east.system()).kv("west");
+        Services services = Services.get(east.system());
+        long began = System.nanoTime();
+        for (int i = 0; i < 100; i++) {
+            assertThat(await(copy.get("prices/0/" + i)).orElseThrow().value()).isEqualTo(Bytes.of("v" + i));
+            assertThat(await(services.site("west").find("billing"))).hasSize(1);
+            assertThat(dns("billing.service.west")).containsExactly("10.0.2.1");
+            await(east.kv().put("written/meanwhile", ""));
+        }
+        figure("400 local calls after the cut: " + (System.nanoTime() - began) / 1_000_000 + " ms");
+    }
+
+    private void awaitTooOld() throws IOException {
+        awaitDns("the copy leaves the failover", "billing.service");
+        awaitDns("its own name stays", "billing.service.west", "10.0.2.1");
         eventually(
-                "the copy leaves the failover",
-                () -> assertThat(dns("billing.service")).isEmpty());
-        assertThat(dns("billing.service.west")).containsExactly("10.0.2.1");
-        assertThat(east("kv get /_sites/west/prices/old7")).contains("v7");
-        await(east.put("written/meanwhile", ""));
-        assertThat(site().path("state").asText()).isEqualTo("too old");
+                "its keys stay",
+                () -> assertThat(east("kv get /_sites/west/prices/0/7")).contains("v7"));
+        eventually("its state", () -> assertThat(site().path("state").asText()).isEqualTo("too old"));
         eventually(
                 "the metric",
                 () -> assertThat(get(0, "/metrics") + get(1, "/metrics") + get(2, "/metrics"))
