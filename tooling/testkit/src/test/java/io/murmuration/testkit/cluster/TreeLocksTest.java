@@ -9,9 +9,11 @@ import io.murmuration.consensus.Locks;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MurmurationTest(nodes = 3)
+@Tag("slow")
 class TreeLocksTest {
 
     private static final Duration SHORT = Duration.ofMillis(500);
