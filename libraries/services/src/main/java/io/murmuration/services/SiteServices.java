@@ -49,9 +49,9 @@ public final class SiteServices {
      */
     public CompletionStage<List<ServiceInstance>> list(String service) {
         Bytes prefix = SiteKeys.copies(site).concat(InstanceCodec.prefix(ServiceDefinition.checkedName(service)));
-        return PagedRead.read(kv, KeyRange.prefix(prefix))
-                .thenCompose(read -> SiteCopies.ofLinked(kv, site, read.entries()))
-                .thenApply(entries -> List.copyOf(Maintenance.joined(entries.stream()
+        return SiteCopies.requireCopied(kv, site)
+                .thenCompose(copied -> PagedRead.read(kv, KeyRange.prefix(prefix)))
+                .thenApply(read -> List.copyOf(Maintenance.joined(read.entries().stream()
                         .flatMap(entry -> CatalogCopy.decoded(site, entry).stream())
                         .toList())));
     }

@@ -63,13 +63,11 @@ public final class SiteKv {
     }
 
     private CompletionStage<List<KeyValue>> read(KeyRange range) {
-        return PagedRead.read(kv, range)
-                .thenCompose(read -> SiteCopies.ofLinked(
-                        kv,
-                        site,
-                        read.entries().stream()
-                                .flatMap(entry -> original(entry).stream())
-                                .toList()));
+        return SiteCopies.requireCopied(kv, site)
+                .thenCompose(copied -> PagedRead.read(kv, range))
+                .thenApply(read -> read.entries().stream()
+                        .flatMap(entry -> original(entry).stream())
+                        .toList());
     }
 
     /** Returns an entry under the key that it has at its site; empty for an instance. */

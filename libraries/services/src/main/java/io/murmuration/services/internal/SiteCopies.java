@@ -59,14 +59,11 @@ public final class SiteCopies implements RangeFollower.Copy {
     }
 
     /**
-     * Passes on what was read of a copy. If that is nothing, it fails unless the copy is complete:
-     * a misspelt name, or a link that has never worked, must not look like a site without data.
+     * Fails unless the copy of a site is complete, so it comes before a read. A misspelt name, or a
+     * link that has never worked, must not look like a site with little or no data.
      */
-    public static <T> CompletionStage<List<T>> ofLinked(Kv kv, String site, List<T> found) {
-        if (!found.isEmpty()) {
-            return CompletableFuture.completedStage(found);
-        }
-        return kv.find(Op.Range.of(SiteKeys.state(site)), ReadMode.LINEARIZABLE).thenApply(read -> {
+    public static CompletionStage<Void> requireCopied(Kv kv, String site) {
+        return kv.find(Op.Range.of(SiteKeys.state(site)), ReadMode.LINEARIZABLE).thenAccept(read -> {
             SiteState state = read.first()
                     .map(SiteState::decode)
                     .orElseThrow(() -> CoordinationException.refused(
@@ -77,7 +74,6 @@ public final class SiteCopies implements RangeFollower.Copy {
                         "site '" + site + "' has not been copied yet"
                                 + (state.problem().isEmpty() ? "" : ": " + state.problem()));
             }
-            return found;
         });
     }
 

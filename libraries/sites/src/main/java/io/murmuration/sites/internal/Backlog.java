@@ -9,10 +9,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -36,7 +38,19 @@ final class Backlog {
 
     private final NavigableMap<Bytes, Bytes> puts = new TreeMap<>();
     private final NavigableSet<Bytes> deletes = new TreeSet<>();
-    private final Deque<Op> round = new ArrayDeque<>();
+
+    /** The keys among the puts of which the copy has a longer value. */
+    private final Set<Bytes> shrinking = new HashSet<>();
+
+    /** The two parts of a round: what may need room in the store, and what frees some. */
+    private final Deque<Op> growing = new ArrayDeque<>();
+
+    private final Deque<Op> freeing = new ArrayDeque<>();
+
+    /** How many operations of the last batch were of the first part. */
+    private int grown;
+
+    private boolean freesFirst;
     private long bytes;
     private int leftOut;
 
@@ -85,8 +99,11 @@ final class Backlog {
 
     /** Notes a key that the copy has, after all those of the site and before the first round. */
     void present(Bytes key, Bytes value) {
-        if (!puts.containsKey(key)) {
+        Bytes wanted = puts.get(key);
+        if (wanted == null) {
             deletes.add(key);
+        } else if (wanted.size() < value.size()) {
+            shrinking.add(key);
         }
         puts.remove(key, value);
     }
@@ -102,28 +119,54 @@ final class Backlog {
      * before it, and goes after it.
      */
     void beginRound() {
-        puts.descendingMap().forEach((key, value) -> round.add(Op.put(key, value)));
-        deletes.forEach(key -> round.add(new Op.Delete(KeyRange.single(key), false)));
+        puts.descendingMap()
+                .forEach((key, value) -> (shrinking.contains(key) ? freeing : growing).add(Op.put(key, value)));
+        deletes.forEach(key -> freeing.add(new Op.Delete(KeyRange.single(key), false)));
         puts.clear();
         deletes.clear();
+        shrinking.clear();
     }
 
     /** Takes the next operations of the round. They leave room for one more in a transaction. */
     List<Op> nextBatch() {
         List<Op> batch = new ArrayList<>();
         long size = 0;
-        while (!round.isEmpty() && batch.size() < Limits.OPS - 1 && size < BATCH_BYTES) {
-            Op op = round.remove();
+        grown = 0;
+        while (batch.size() < Limits.OPS - 1 && size < BATCH_BYTES) {
+            boolean grows = !freesFirst && !growing.isEmpty();
+            Op op = (grows ? growing : freeing).poll();
+            if (op == null) {
+                break;
+            }
+            grown += grows ? 1 : 0;
             size += op instanceof Op.Put put
                     ? put.key().size() + put.value().size()
                     : 2L * ((Op.Delete) op).range().from().size();
             batch.add(op);
         }
+        freesFirst = false;
         return batch;
     }
 
+    /**
+     * Takes back the last batch, for which the store had no room. Returns whether the round can
+     * free some: the next batch then does only that.
+     */
+    boolean takeBack(List<Op> batch) {
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            (i < grown ? growing : freeing).addFirst(batch.get(i));
+        }
+        freesFirst = grown > 0 && !freeing.isEmpty();
+        return freesFirst;
+    }
+
+    /** Returns how much the wanted keys take, as far as they are known. */
+    long bytes() {
+        return bytes;
+    }
+
     boolean isRoundOver() {
-        return round.isEmpty();
+        return growing.isEmpty() && freeing.isEmpty();
     }
 
     int keys() {

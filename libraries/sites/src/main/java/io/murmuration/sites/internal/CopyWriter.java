@@ -12,7 +12,9 @@ import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Writes a copy, one transaction at a time. Each also writes the state of the copy, and applies
@@ -20,6 +22,12 @@ import java.util.concurrent.CompletionStage;
  * attempt that arrives late changes nothing.
  */
 final class CopyWriter {
+
+    /** A shorter state is filled up to this length, since a full store refuses one that grows. */
+    private static final int STATE_BYTES = 256;
+
+    /** Stands for a problem whose text a full store has no room for. */
+    private static final String FULL = "at this site: the store is full";
 
     private final Kv kv;
     private final Leadership leadership;
@@ -56,7 +64,7 @@ final class CopyWriter {
                                     0,
                                     0,
                                     ""));
-                    SiteState claimed = new SiteState(
+                    Function<String, SiteState> claimed = text -> new SiteState(
                             link.site(),
                             home.node(),
                             before.complete(),
@@ -66,9 +74,13 @@ final class CopyWriter {
                             before.revision(),
                             before.keys(),
                             before.leftOut(),
-                            problem.isEmpty() ? before.problem() : problem);
+                            text);
                     long revision = read.first().map(KeyValue::modRevision).orElse(0L);
-                    return new CopyWriter(home.kv(), leadership, before, revision).write(List.of(), claimed);
+                    CopyWriter writer = new CopyWriter(home.kv(), leadership, before, revision);
+                    return writer.write(List.of(), claimed.apply(problem.isEmpty() ? before.problem() : problem))
+                            .exceptionallyCompose(failure -> SiteFailure.isFull(failure)
+                                    ? writer.write(List.of(), claimed.apply(FULL))
+                                    : CompletableFuture.failedStage(failure));
                 });
     }
 
@@ -79,7 +91,8 @@ final class CopyWriter {
     CompletionStage<CopyWriter> write(List<Op> batch, SiteState next) {
         Bytes key = SiteKeys.state(next.site());
         List<Op> ops = new ArrayList<>(batch);
-        ops.add(Op.put(key, next.encode()));
+        Bytes value = next.encode();
+        ops.add(Op.put(key, value.concat(Bytes.of("\n" + " ".repeat(Math.max(0, STATE_BYTES - 1 - value.size()))))));
         List<Compare> guards = List.of(leadership.guard(), Compare.unchangedSince(key, revision));
         return kv.commitSite(new Txn(guards, ops, List.of())).thenApply(done -> {
             if (!done.succeeded()) {

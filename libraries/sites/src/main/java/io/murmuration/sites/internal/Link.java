@@ -4,9 +4,7 @@ import io.murmuration.consensus.Candidacy;
 import io.murmuration.consensus.Election;
 import io.murmuration.consensus.ElectionListener;
 import io.murmuration.consensus.Leadership;
-import io.murmuration.consensus.internal.client.GroupClient;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +19,10 @@ final class Link implements ElectionListener {
     /** After so many failures in a row another node tries, which may have a way to the site. */
     private static final int TRIES = 3;
 
-    /** The pause after a failure is this much longer than the one before. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    /** A link that reads the site again and again in vain takes this much of the line in a second. */
+    private static final long VAIN_BYTES = 128 << 10;
+
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
     private final Links.Home home;
     private final LinkSettings link;
@@ -49,7 +49,7 @@ final class Link implements ElectionListener {
             failures = 0;
         }
         LOG.info("this node copies a site: site={}", link.site());
-        attempt(leadership, "", 0);
+        attempt(leadership, "", 0, Duration.ZERO);
     }
 
     @Override
@@ -70,12 +70,12 @@ final class Link implements ElectionListener {
     }
 
     /** @param failed attempts in a row, the last of which had this problem */
-    private void attempt(Leadership leadership, String problem, int failed) {
+    private void attempt(Leadership leadership, String problem, int failed, Duration pause) {
         CopyWriter.claim(home, link, leadership, problem).whenComplete((writer, failure) -> {
             Runnable next = failed >= TRIES
                     ? this::resign
-                    : failure != null ? () -> failed(leadership, failure, false) : () -> connect(leadership, writer);
-            home.kv().timing().after(PAUSE.multipliedBy(failed), () -> {
+                    : failure != null ? () -> failed(leadership, failure, false, 0) : () -> connect(leadership, writer);
+            home.kv().timing().after(pause, () -> {
                 if (leads(leadership)) {
                     next.run();
                 }
@@ -88,7 +88,7 @@ final class Link implements ElectionListener {
             if (failure == null) {
                 pull(leadership, source, writer);
             } else {
-                failed(leadership, failure, false);
+                failed(leadership, failure, false, 0);
             }
         });
     }
@@ -112,12 +112,13 @@ final class Link implements ElectionListener {
             next.stop();
             source.close().run();
             if (failure != null) {
-                failed(leadership, failure, next.hasWorked());
+                failed(leadership, failure, next.hasWorked(), next.bytes());
             }
         });
     }
 
-    private void failed(Leadership leadership, Throwable failure, boolean hasWorked) {
+    /** @param bytes that the attempt has read of the site */
+    private void failed(Leadership leadership, Throwable failure, boolean hasWorked, long bytes) {
         int failed;
         synchronized (this) {
             if (!leads(leadership)) {
@@ -127,9 +128,14 @@ final class Link implements ElectionListener {
             failures = hasWorked ? 1 : failures + 1;
             failed = failures;
         }
-        Throwable cause = GroupClient.causeOf(failure);
-        String problem = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-        LOG.warn("a site is not copied, and will be read again: site={} reason={}", link.site(), problem);
-        attempt(leadership, problem, failed);
+        String problem = SiteFailure.problemOf(failure);
+        long vain = hasWorked || SiteFailure.isSilence(failure) ? 0 : bytes;
+        Duration pause = Duration.ofSeconds(Math.min(LONGEST_PAUSE.toSeconds(), failed + vain / VAIN_BYTES));
+        LOG.warn(
+                "a site is not copied, and will be read again: site={} pause={} s reason={}",
+                link.site(),
+                pause.toSeconds(),
+                problem);
+        attempt(leadership, problem, failed, pause);
     }
 }

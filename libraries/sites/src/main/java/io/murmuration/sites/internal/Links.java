@@ -7,8 +7,12 @@ import io.murmuration.consensus.Election;
 import io.murmuration.consensus.Kv;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.services.ServicesSettings;
+import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.internal.Members;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -28,6 +32,9 @@ public final class Links {
 
     /** Lets this node campaign for each of the links, as soon as it is a member. */
     public static void start(ActorSystem<?> system, List<LinkSettings> links) {
+        for (String gap : gaps(ServicesSettings.from(system.settings().config()).failover(), links)) {
+            LOG.warn("a failover has no effect, unless another node's link differs: reason={}", gap);
+        }
         start(
                 system,
                 links,
@@ -54,6 +61,28 @@ public final class Links {
                 system.getWhenTerminated().thenRun(() -> link.stopped("this node has ended"));
             }
         });
+    }
+
+    /** Says of each failover that these links do not serve which setting lacks what. */
+    static List<String> gaps(Map<String, List<String>> failover, List<LinkSettings> links) {
+        List<String> gaps = new ArrayList<>();
+        failover.forEach((service, sites) -> {
+            for (String site : sites) {
+                String names =
+                        "murmuration.services.failover." + service + " names " + site + ", but " + LinkSettings.ROOT;
+                LinkSettings link = links.stream()
+                        .filter(each -> each.site().equals(site))
+                        .findFirst()
+                        .orElse(null);
+                if (link == null) {
+                    gaps.add(names + " has no such site");
+                } else if (!service.equals("*")
+                        && link.ranges().stream().noneMatch(range -> range.contains(InstanceCodec.prefix(service)))) {
+                    gaps.add(names + "." + site + ".services lacks " + service);
+                }
+            }
+        });
+        return gaps;
     }
 
     static boolean isMember(Coordination coordination) {

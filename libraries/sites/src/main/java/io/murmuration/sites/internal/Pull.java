@@ -1,12 +1,12 @@
 package io.murmuration.sites.internal;
 
-import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.services.catalog.SiteKeys;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,11 @@ final class Pull {
         return hasWorked;
     }
 
+    /** Returns how much of the site it has read. */
+    synchronized long bytes() {
+        return backlog.bytes();
+    }
+
     synchronized void stop() {
         ended.complete(null);
         watches.forEach(WatchHandle::close);
@@ -95,6 +101,13 @@ final class Pull {
             } else {
                 ended.completeExceptionally(failure);
             }
+        });
+    }
+
+    /** Marks the failure of a request as one of the other site. */
+    private <T> CompletionStage<T> far(CompletionStage<T> request) {
+        return request.exceptionally(failure -> {
+            throw new SiteFailure(link.site(), failure);
         });
     }
 
@@ -111,31 +124,47 @@ final class Pull {
     private CompletionStage<Mark> mark() {
         long millis = home.wallMillis().getAsLong();
         Op.Range nothing = new Op.Range(KeyRange.single(link.ranges().get(0).from()), 0, 1, true, true, false);
-        return source.kv()
+        return far(source.kv()
                 .find(nothing, ReadMode.LINEARIZABLE)
-                .thenCompose(read -> source.cluster().get().thenApply(id -> new Mark(id, read.revision(), millis)));
+                .thenCompose(read -> source.cluster().get().thenApply(id -> new Mark(id, read.revision(), millis))));
     }
 
     private void readSite(int place) {
         if (place == passed.length) {
             KeyRange copy = KeyRange.prefix(SiteKeys.copies(link.site()));
-            read(home.kv(), Op.Range.of(copy), entry -> backlog.present(entry.key(), entry.value()), this::follow);
+            read(
+                    this::pageOfCopy,
+                    Op.Range.of(copy),
+                    entry -> backlog.present(entry.key(), entry.value()),
+                    this::follow);
         } else if (reached.revision() == 0) {
             readSite(passed.length); // it is empty, and a read at revision 0 is one of the newest
         } else {
             Op.Range range = Op.Range.of(link.ranges().get(place)).atRevision(reached.revision());
-            read(source.kv(), range, entry -> backlog.put(entry.key(), entry.value()), () -> readSite(place + 1));
+            read(this::pageOfSite, range, entry -> backlog.put(entry.key(), entry.value()), () -> readSite(place + 1));
         }
     }
 
+    private CompletionStage<Reading> pageOfCopy(Op.Range query) {
+        return home.kv().within(PATIENCE).find(query, ReadMode.LINEARIZABLE);
+    }
+
+    private CompletionStage<Reading> pageOfSite(Op.Range query) {
+        return far(source.kv().within(PATIENCE).find(query, ReadMode.LINEARIZABLE));
+    }
+
     /** Reads page by page, so that a site beyond the limit is not read to its end. */
-    private void read(Kv kv, Op.Range query, Consumer<KeyValue> each, Runnable next) {
-        then(kv.within(PATIENCE).find(query, ReadMode.LINEARIZABLE), page -> {
+    private void read(
+            Function<Op.Range, CompletionStage<Reading>> pages,
+            Op.Range query,
+            Consumer<KeyValue> each,
+            Runnable next) {
+        then(pages.apply(query), page -> {
             page.entries().forEach(each);
             if (page.more() && !page.entries().isEmpty()) {
                 Bytes last = page.entries().get(page.entries().size() - 1).key();
                 KeyRange rest = new KeyRange(last.concat(BEHIND), query.range().to());
-                read(kv, Op.Range.of(rest).atRevision(query.revision()), each, next);
+                read(pages, Op.Range.of(rest).atRevision(query.revision()), each, next);
             } else {
                 next.run();
             }
@@ -150,7 +179,7 @@ final class Pull {
             watches.add(source.kv().watch(spec, event -> step(() -> hear(place, event))));
         }
         // A site that was replaced while it was read must not count as copied.
-        then(source.cluster().get(), cluster -> {
+        then(far(source.cluster().get()), cluster -> {
             requireSame(cluster);
             reachedIsNew = true;
             writing = false;
@@ -180,7 +209,7 @@ final class Pull {
         } else {
             throw new IllegalStateException(
                     event instanceof WatchEvent.Ended end
-                            ? end.why()
+                            ? "at " + link.site() + ": " + end.why()
                             : "the site has compacted changes that the copy lacks");
         }
         if (awaited != null && passed[place] < awaited.revision()) {
@@ -236,14 +265,17 @@ final class Pull {
     private void writeRound(SiteState after) {
         List<Op> batch = backlog.nextBatch();
         boolean isLast = backlog.isRoundOver();
-        then(writer.write(batch, isLast ? after : writer.state()), done -> {
-            if (isLast) {
-                hasWorked = true;
-                writing = false;
-                write();
-            } else {
-                writeRound(after);
-            }
-        });
+        writer.write(batch, isLast ? after : writer.state())
+                .whenComplete((done, failure) -> step(() -> {
+                    if (failure != null && !(SiteFailure.isFull(failure) && backlog.takeBack(batch))) {
+                        ended.completeExceptionally(failure);
+                    } else if (failure == null && isLast) {
+                        hasWorked = true;
+                        writing = false;
+                        write();
+                    } else {
+                        writeRound(after);
+                    }
+                }));
     }
 }

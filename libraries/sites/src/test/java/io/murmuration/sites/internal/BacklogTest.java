@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.command.Limits;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,49 @@ class BacklogTest {
         backlog.present(Bytes.of("/_sites/west/other"), Bytes.of("2"));
 
         assertThat(round(backlog)).containsExactly(List.of("+z maintenance", "+z", "+other", "-a", "-a maintenance"));
+    }
+
+    @Test
+    void aBatchWithoutRoomWaitsForWhatFreesSome() {
+        Backlog backlog = new Backlog(link("services = [s]"));
+        Stream.of("new", "shorter").forEach(key -> backlog.put(Bytes.of(key), Bytes.of("1")));
+        Stream.of("old", "shorter").forEach(key -> backlog.present(Bytes.of("/_sites/west/" + key), Bytes.of("22")));
+        backlog.beginRound();
+
+        assertThat(backlog.takeBack(backlog.nextBatch())).isTrue();
+        assertThat(round(backlog)).containsExactly(List.of("+shorter", "-old"), List.of("+new"));
+
+        backlog.put(Bytes.of("more"), Bytes.of("1"));
+        backlog.beginRound();
+        assertThat(backlog.takeBack(backlog.nextBatch()))
+                .as("nothing frees room")
+                .isFalse();
+    }
+
+    @Test
+    void aProblemSaysWhoseItIsAndAdvisesNoRecovery() {
+        String lost =
+                "the store has lost its majority: its only voter is gone (w1 does not answer). If they are gone for good, run `murmuration raft recover --force`; no answer from w:1";
+        assertThat(SiteFailure.problemOf(new SiteFailure("west", CoordinationException.refused(Reason.DEADLINE, lost))))
+                .isEqualTo("west is down or cut off: no answer from w:1");
+        assertThat(SiteFailure.problemOf(
+                        new SiteFailure("west", CoordinationException.refused(Reason.PERMISSION_DENIED, "no"))))
+                .isEqualTo("at west: no");
+        assertThat(SiteFailure.problemOf(CoordinationException.refused(Reason.QUOTA, "full")))
+                .isEqualTo("at this site: full");
+    }
+
+    @Test
+    void aFailoverThatNoLinkServesIsNamed() {
+        List<LinkSettings> links = List.of(link("services = [billing]"));
+        assertThat(Links.gaps(Map.of("billing", List.of("west"), "*", List.of("west")), links))
+                .isEmpty();
+        assertThat(Links.gaps(Map.of("shop", List.of("west")), List.of(link("services = [\"*\"]"))))
+                .isEmpty();
+        assertThat(Links.gaps(Map.of("bill", List.of("wset", "west")), links))
+                .containsExactly(
+                        "murmuration.services.failover.bill names wset, but murmuration.sites has no such site",
+                        "murmuration.services.failover.bill names west, but murmuration.sites.west.services lacks bill");
     }
 
     @Test

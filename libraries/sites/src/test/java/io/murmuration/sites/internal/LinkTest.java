@@ -59,10 +59,11 @@ class LinkTest {
             // end::link-settings
             """;
 
-    private final Cluster east =
+    private Cluster east =
             Cluster.start(new ClusterSettings(3, 1, "murmuration.services.failover.billing = [north, west]"));
     private volatile Cluster west = Cluster.start(new ClusterSettings(3, 2, ""));
     private String more = "";
+    private final AtomicInteger attempts = new AtomicInteger();
 
     // tag::read-a-site
     static CompletionStage<List<ServiceInstance>> billingInTheWest(ActorSystem<?> system) {
@@ -83,6 +84,7 @@ class LinkTest {
     /** The link is the client of west's third node, which a test can cut off. */
     private void link(Node node) {
         Links.start(node.system(), LinkSettings.from(ConfigFactory.parseString(SETTINGS + more)), link -> {
+            attempts.incrementAndGet();
             Coordination far = west.node(3).coordination();
             return CompletableFuture.completedStage(new SourceSite(
                     far.kv(), () -> far.admin().status().thenApply(status -> status.clusterId()), () -> {}));
@@ -325,6 +327,75 @@ class LinkTest {
         assertThat(keys(east, "/_sites/west/")).containsOnlyKeys("prices/tea");
         west.await(kv(west).put("prices/list", "short"));
         awaitEqual();
+    }
+
+    @Test
+    void aSiteBeyondTheLimitIsNotReadAgainAndAgain() {
+        more = "murmuration.sites.west.max-size = 4 MiB";
+        fillLarge("prices/", 45, 100_000);
+        east.nodes().forEach(this::link);
+        await(
+                "the problem is named",
+                () -> state().filter(state -> !state.problem().isEmpty()).isPresent());
+        pass(Duration.ofSeconds(20));
+        assertThat(attempts).hasValue(1);
+        west.await(kv(west).delete(KeyRange.prefix(Bytes.of("prices/1"))));
+        awaitEqual();
+    }
+
+    private void fillLarge(String prefix, int count, int bytes) {
+        for (int i = 0; i < count; i++) {
+            west.await(kv(west).put(prefix + i, "x".repeat(bytes)));
+        }
+    }
+
+    private void smallEast() {
+        east.close();
+        east = Cluster.start(new ClusterSettings(1, 1, "murmuration.consensus.store.quota = 1 MiB"));
+    }
+
+    @Test
+    void aCopyThatFitsOnlyWithoutItsOldKeysBecomesEqual() {
+        smallEast();
+        fillLarge("prices/old", 7, 100_000);
+        linkAll();
+        west.faults().isolate(west.node(3));
+        west.leader();
+        await("the cut is noticed", () -> status().problem().startsWith("west is down or cut off"));
+        west.await(kv(west).delete(KeyRange.prefix(Bytes.of("prices/old"))));
+        fillLarge("prices/new", 7, 100_000);
+        west.faults().heal();
+        awaitEqual();
+    }
+
+    @Test
+    void aFullStoreNamesItsProblemAndStillTakesDeletions() {
+        smallEast();
+        west.await(kv(west).put("prices/tea", "3"));
+        linkAll();
+        int key = 0;
+        for (int bytes = 1 << 19; bytes > 0; bytes /= 2) {
+            while (east.await(kv(east).put("own" + key++, "x".repeat(bytes)).handle((put, full) -> full == null))) {
+                assertThat(key).isLessThan(1_000);
+            }
+        }
+        fillLarge("prices/new", 1, 1_000);
+        await("the problem is named", () -> status().problem().startsWith("at this site: the store is full"));
+        west.await(kv(west).delete("prices/tea"));
+        await("the deletion", () -> keys(east, "/_sites/west/").isEmpty());
+        east.await(kv(east).delete(KeyRange.prefix(Bytes.of("own"))));
+        awaitEqual();
+    }
+
+    @Test
+    void aPartOfTheFirstCopyIsNotListedAsIfItWereAll() {
+        smallEast();
+        fillLarge("prices/", 12, 100_000);
+        east.nodes().forEach(this::link);
+        await("a part", () -> !keys(east, "/_sites/west/").isEmpty());
+        assertThatThrownBy(() ->
+                        east.await(Sites.get(any(east).system()).kv("west").list("prices/")))
+                .hasMessageContaining("has not been copied yet");
     }
 
     @Test
