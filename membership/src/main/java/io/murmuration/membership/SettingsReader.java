@@ -41,6 +41,7 @@ public final class SettingsReader {
             "config",
             "services",
             "sites",
+            "consul",
             "management",
             "lease",
             "akka-lease",

@@ -117,6 +117,12 @@ public final class Kv {
         return groupClient.command(() -> StoreCodec.encodeSite(txn), StoreCodec::decodeTxnResult);
     }
 
+    /** Runs a transaction that writes the keys of Consul's port, and single other ones. */
+    @InternalApi
+    public CompletionStage<TxnResult> commitConsul(Txn txn) {
+        return groupClient.command(() -> StoreCodec.encodeConsul(txn), StoreCodec::decodeTxnResult);
+    }
+
     /** Runs a transaction of etcd's API through the log. */
     @InternalApi
     public CompletionStage<EtcdStepResult> commitEtcdStep(EtcdStep step) {

@@ -91,6 +91,9 @@ public final class FeatureLevel {
     /** Copies of linked sites. */
     public static final int SITES = 15;
 
+    /** Registrations and flags of Consul's port. */
+    public static final int CONSUL = 15;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = TREE_LOCKS;
 

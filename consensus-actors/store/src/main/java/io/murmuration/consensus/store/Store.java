@@ -137,6 +137,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.RIGHTS -> new RightsCommand(in, this);
             case StoreCodec.JOB -> new JobCommand(in, this);
             case StoreCodec.SITE -> new SiteCommand(in, this);
+            case StoreCodec.CONSUL -> new ConsulCommand(in, this);
             case StoreCodec.COUNTERS -> new CountersCommand(in, keys);
             case NumberChange.COMMAND -> new NumberCommand(in, recipeKeys(), keys.beforeFirstId());
             case AccountChange.COMMAND -> new AccountCommand(in, accountKeys(), access::changed);

@@ -37,6 +37,7 @@ public final class StoreCodec {
     static final int BEGIN = 21;
     static final int DESCRIPTION = 29;
     static final int SITE = 32;
+    static final int CONSUL = 33;
 
     static final int RANGE = 1;
     static final int CHILDREN = 2;
@@ -99,6 +100,11 @@ public final class StoreCodec {
      */
     public static byte[] encodeSite(Txn txn) {
         return encode(SITE, SiteCommand.checked(txn));
+    }
+
+    /** Does the same for a transaction that writes the keys of Consul's port. */
+    public static byte[] encodeConsul(Txn txn) {
+        return encode(CONSUL, ConsulCommand.checked(txn));
     }
 
     /**

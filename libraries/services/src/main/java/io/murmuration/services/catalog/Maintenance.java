@@ -32,6 +32,12 @@ public final class Maintenance {
         return key.utf8().endsWith(END);
     }
 
+    /** Returns the key of the instance that a key or its mark is for. */
+    public static Bytes instanceOf(Bytes key) {
+        String text = key.utf8();
+        return text.endsWith(END) ? Bytes.of(text.substring(0, text.length() - END.length())) : key;
+    }
+
     /** Returns the value of the mark of an instance. */
     public static Bytes encode(ServiceInstance instance, String reason) {
         return InstanceCodec.encode(new ServiceInstance(

@@ -30,6 +30,7 @@ class PublicApiTest {
             "io.murmuration.bucket4j",
             "io.murmuration.etcd",
             "io.murmuration.zookeeper",
+            "io.murmuration.consul",
             "io.murmuration.sites",
             "io.murmuration.spring",
             "io.murmuration.spring.cloud",

@@ -41,6 +41,7 @@ class DocumentsTest {
     private static final String CONFIG = "libraries/config/src/main/resources/reference.conf";
     private static final String SERVICES = "libraries/services/src/main/resources/reference.conf";
     private static final String ETCD = "libraries/etcd/src/main/resources/reference.conf";
+    private static final String CONSUL = "libraries/consul/src/main/resources/reference.conf";
     private static final String ZOOKEEPER = "libraries/zookeeper/src/main/resources/reference.conf";
     private static final String SETTINGS = "membership/src/main/resources/reference.conf";
     private static final String ROOT = "murmuration.membership.";
@@ -245,6 +246,8 @@ class DocumentsTest {
                         ConfigFactory.parseFile(documents.top().resolve(ETCD).toFile()))
                 .withFallback(ConfigFactory.parseFile(
                         documents.top().resolve(ZOOKEEPER).toFile()))
+                .withFallback(
+                        ConfigFactory.parseFile(documents.top().resolve(CONSUL).toFile()))
                 .resolve()
                 .getConfig("murmuration")
                 .entrySet()

@@ -1,0 +1,179 @@
+package io.murmuration.consul.internal.agent;
+
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.catalog.CatalogView;
+import io.murmuration.consul.internal.catalog.ConsulKeys;
+import io.murmuration.consul.internal.catalog.InstanceEntry;
+import io.murmuration.consul.internal.check.CheckDefinition;
+import io.murmuration.consul.internal.rights.Sender;
+import io.murmuration.services.Services;
+import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.InstanceCodec;
+import io.murmuration.services.catalog.Maintenance;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The maintenance of this node and of its instances. That of the node is a key of its own. Java
+ * programs and DNS know only that of instances, so the node also marks each of its instances. For
+ * the port's thread.
+ */
+public final class Maintenances {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Maintenances.class);
+    private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final String NO_REASON =
+            "Maintenance mode is enabled for this %s, but no reason was provided. This is a default message.";
+
+    private final Kv kv;
+    private final Services services;
+    private final PortThread thread;
+    private final CatalogView view;
+    private final String node;
+    private boolean isPlanned;
+
+    public Maintenances(Kv kv, Services services, PortThread thread, CatalogView view) {
+        this.kv = kv;
+        this.services = services;
+        this.thread = thread;
+        this.view = view;
+        node = services.members().view().self();
+    }
+
+    public CompletionStage<Void> ofInstance(ServiceInstance instance, boolean enable, String reason, Sender sender) {
+        String service = instance.service();
+        String own = reason.isBlank()
+                ? NO_REASON.formatted("service")
+                : reason.strip().startsWith(CatalogView.OF_NODE) ? '"' + reason + '"' : reason;
+        return sender.mayWrite(List.of(Sender.service(service)))
+                .thenCompose(allowed -> {
+                    String marked = enable ? own : reasonOfNode();
+                    return thread.take(
+                            marked.isEmpty()
+                                    ? services.endMaintenance(service, instance.id())
+                                    : services.beginMaintenance(service, instance.id(), marked));
+                })
+                .thenCompose(done -> {
+                    sender.did(
+                            enable ? "begin maintenance" : "end maintenance",
+                            "instance " + instance.id() + " of " + service);
+                    return view.caughtUp(service, instance.id());
+                });
+    }
+
+    public CompletionStage<Void> ofNode(boolean enable, String reason, Sender sender) {
+        Refusal.require(
+                reason.length() <= CheckDefinition.TEXT,
+                "the reason has more than " + CheckDefinition.TEXT + " characters");
+        Bytes key = ConsulKeys.maintenance(node);
+        Op op = enable
+                ? Op.put(key, Bytes.of(reason.isBlank() ? NO_REASON.formatted("node") : reason))
+                : new Op.Delete(KeyRange.single(key), false);
+        return sender.mayWrite(List.of(Sender.service("")))
+                .thenCompose(allowed -> thread.take(kv.commitConsul(Txn.of(op))))
+                .thenCompose(done -> {
+                    sender.did(enable ? "begin maintenance" : "end maintenance", "node " + node);
+                    return view.caughtUp("");
+                })
+                .thenCompose(seen -> adjustMarks())
+                .thenCompose(adjusted -> view.caughtUp(""));
+    }
+
+    /** Returns the reason in the marks of this node; empty if it is not in maintenance. */
+    private String reasonOfNode() {
+        KeyValue entry = view.maintenanceOf(node);
+        return entry == null ? "" : CatalogView.OF_NODE + entry.value().utf8();
+    }
+
+    /** The view has changed, so an instance may lack its mark. */
+    public void viewChanged() {
+        if (!isPlanned
+                && view.isComplete()
+                && (view.maintenanceOf(node) != null || !view.marks().isEmpty())) {
+            plan(SOON);
+        }
+    }
+
+    private void plan(Duration delay) {
+        isPlanned = true;
+        thread.after(delay, () -> {
+            isPlanned = false;
+            adjustMarks().exceptionally(failure -> {
+                LOG.warn(
+                        "maintenance of this node not passed on to its instances yet: {}",
+                        GroupClient.causeOf(failure).getMessage());
+                if (!isPlanned) {
+                    plan(RETRY);
+                }
+                return null;
+            });
+        });
+    }
+
+    /**
+     * Each write is guarded by the mark and the node's key as the view has them, since it may lag.
+     */
+    private CompletionStage<Void> adjustMarks() {
+        KeyValue entry = view.maintenanceOf(node);
+        Compare same = Compare.unchangedSince(ConsulKeys.maintenance(node), entry == null ? 0 : entry.modRevision());
+        Map<Bytes, Op> writes = new LinkedHashMap<>();
+        Set<Bytes> own = new HashSet<>();
+        for (InstanceEntry each : view.ofNode(node)) {
+            Bytes mark =
+                    Maintenance.key(each.instance().service(), each.instance().id());
+            own.add(mark);
+            if (entry != null && !view.marks().contains(mark)) {
+                writes.put(mark, Op.put(mark, Maintenance.encode(each.instance(), reasonOfNode())));
+            }
+        }
+        for (Bytes mark : entry == null ? view.marks() : Set.<Bytes>of()) {
+            if ((own.contains(mark) || isOf(node, mark)) && view.reasonOf(mark).startsWith(CatalogView.OF_NODE)) {
+                writes.put(mark, new Op.Delete(KeyRange.single(mark), false));
+            }
+        }
+        return write(kv, thread, view, same, writes);
+    }
+
+    /** Returns whether a mark is for an instance that a node has given its id. */
+    static boolean isOf(String node, Bytes mark) {
+        String path = mark.utf8().substring(InstanceCodec.ROOT.length());
+        return path.startsWith(node + ":", path.indexOf('/') + 1);
+    }
+
+    /** Changes marks that are as the view has them, while a guard holds. */
+    static CompletionStage<Void> write(
+            Kv kv, PortThread thread, CatalogView view, Compare guard, Map<Bytes, Op> writes) {
+        List<Bytes> marks = List.copyOf(writes.keySet());
+        CompletionStage<Void> written = PortThread.done();
+        for (int from = 0; from < marks.size(); from += Limits.GUARDS - 1) {
+            List<Bytes> some = marks.subList(from, Math.min(marks.size(), from + Limits.GUARDS - 1));
+            List<Compare> guards = Stream.concat(
+                            Stream.of(guard),
+                            some.stream().map(mark -> Compare.unchangedSince(mark, view.revisionOf(mark))))
+                    .toList();
+            Txn txn = new Txn(guards, some.stream().map(writes::get).toList(), List.of());
+            written = written.thenCompose(before -> thread.take(kv.commitRecipe(txn)))
+                    .thenAccept(result -> {});
+        }
+        return written;
+    }
+}

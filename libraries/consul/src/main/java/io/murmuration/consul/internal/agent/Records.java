@@ -1,0 +1,160 @@
+package io.murmuration.consul.internal.agent;
+
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.PagedRead;
+import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.catalog.ConsulKeys;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The registrations of this node in the store. Changes of one id are made one after the other. For
+ * the port's thread.
+ */
+final class Records {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Records.class);
+
+    /** So many changes of one id may wait. */
+    private static final int WAITING = 16;
+
+    /** So many records are written at a time without a request. */
+    private static final int BATCH = 32;
+
+    private static final Duration SOON = Duration.ofMillis(200);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    private final Kv kv;
+    private final PortThread thread;
+    private final String node;
+    private final Function<String, @Nullable Kept> current;
+    private final Map<String, Queue<Runnable>> turns = new HashMap<>();
+
+    /** The ids whose record may differ from what this node has. */
+    private final Set<String> outdated = new LinkedHashSet<>();
+
+    private boolean isUpdating;
+    private boolean hasFailed;
+
+    /** @param current returns what this node has for an id; null if nothing */
+    Records(Kv kv, PortThread thread, String node, Function<String, @Nullable Kept> current) {
+        this.kv = kv;
+        this.thread = thread;
+        this.node = node;
+        this.current = current;
+    }
+
+    CompletionStage<List<Kept>> read() {
+        return thread.take(PagedRead.read(kv, KeyRange.prefix(ConsulKeys.registration(node, ""))))
+                .thenApply(read -> {
+                    List<Kept> all = new ArrayList<>();
+                    for (KeyValue entry : read.entries()) {
+                        try {
+                            all.add(Kept.decode(entry.value()));
+                        } catch (Refusal | IllegalArgumentException e) {
+                            LOG.error(
+                                    "registration at Consul's port not restored: key={} reason={}",
+                                    entry.key(),
+                                    e.getMessage());
+                        }
+                    }
+                    return all;
+                });
+    }
+
+    /** Runs a change of an id when the earlier ones have ended. */
+    CompletionStage<Void> inTurn(String id, Supplier<CompletionStage<Void>> change) {
+        Queue<Runnable> waiting = turns.computeIfAbsent(id, first -> new ArrayDeque<>());
+        if (waiting.size() >= WAITING) {
+            return CompletableFuture.failedStage(
+                    new Refusal(429, WAITING + " changes of " + Refusal.quoted(id) + " wait for the store already"));
+        }
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        waiting.add(() -> turn.complete(null));
+        CompletionStage<Void> ended = turn.thenCompose(begun -> change.get()).whenComplete((done, failure) -> {
+            waiting.remove();
+            if (waiting.isEmpty()) {
+                turns.remove(id);
+            } else {
+                thread.execute(waiting.element());
+            }
+        });
+        if (waiting.size() == 1) {
+            turn.complete(null);
+        }
+        return ended;
+    }
+
+    /** Writes a record, or for null deletes it. It must be the turn of the caller. */
+    CompletionStage<Void> write(String id, @Nullable Kept kept) {
+        Bytes key = ConsulKeys.registration(node, id);
+        Op op = kept == null ? new Op.Delete(KeyRange.single(key), false) : Op.put(key, kept.encode());
+        return thread.take(kv.commitConsul(Txn.of(op)))
+                .<Void>thenApply(done -> null)
+                .whenComplete((done, failure) -> {
+                    if (failure != null
+                            && !(GroupClient.causeOf(failure) instanceof CoordinationException known
+                                    && known.outcome() == Outcome.NOT_DONE)) {
+                        update(id);
+                    }
+                });
+    }
+
+    /** Makes the record of an id say what this node has, soon. */
+    void update(String id) {
+        outdated.add(id);
+        if (!isUpdating) {
+            isUpdating = true;
+            thread.after(SOON, this::updateSome);
+        }
+    }
+
+    private void updateSome() {
+        List<String> ids = outdated.stream().limit(BATCH).toList();
+        ids.forEach(outdated::remove);
+        isUpdating = !ids.isEmpty();
+        if (ids.isEmpty()) {
+            return;
+        }
+        CompletableFuture<?>[] writes = ids.stream()
+                .map(id -> inTurn(id, () -> write(id, current.apply(id))).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(writes).whenComplete((done, failure) -> {
+            if (failure != null && !hasFailed) {
+                LOG.warn(
+                        "registrations at Consul's port not saved yet: {}",
+                        GroupClient.causeOf(failure).getMessage());
+            }
+            hasFailed = failure != null;
+            if (hasFailed) {
+                outdated.addAll(ids);
+                thread.after(RETRY, this::updateSome);
+            } else {
+                thread.execute(this::updateSome);
+            }
+        });
+    }
+}

@@ -1,0 +1,149 @@
+package io.murmuration.consul.internal.agent;
+
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reading;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.catalog.CatalogView;
+import io.murmuration.consul.internal.catalog.ConsulKeys;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Deletes what nobody needs any more: the flags of keys that were deleted or written in another
+ * way, and the registrations and maintenance of nodes that have been gone for three days. Any
+ * number of nodes may do that at the same time. For the port's thread.
+ */
+public final class Sweep {
+
+    /** A node that returns within this time gets its registrations back. */
+    static final Duration ABSENCE = Duration.ofDays(3);
+
+    private static final int PAGE = 128;
+
+    private final Kv kv;
+    private final PortThread thread;
+    private final CatalogView view;
+    private final LongSupplier wallMillis;
+
+    public Sweep(Kv kv, PortThread thread, CatalogView view, LongSupplier wallMillis) {
+        this.kv = kv;
+        this.thread = thread;
+        this.view = view;
+        this.wallMillis = wallMillis;
+    }
+
+    public CompletionStage<Void> run() {
+        Set<String> nodes = new TreeSet<>();
+        return names(ConsulKeys.REGISTRATIONS, Bytes.EMPTY, nodes)
+                .thenCompose(found -> names(ConsulKeys.MAINTENANCE, Bytes.EMPTY, nodes))
+                .thenCompose(found -> names(ConsulKeys.ABSENT, Bytes.EMPTY, nodes))
+                .thenCompose(found -> each(nodes, this::node))
+                .thenCompose(swept -> flags(ConsulKeys.FLAGS));
+    }
+
+    private CompletionStage<List<KeyValue>> first(int count, Bytes prefix, Bytes from) {
+        KeyRange range = new KeyRange(from, KeyRange.prefix(prefix).to());
+        return thread.take(kv.find(new Op.Range(range, 0, count, true, false, false), ReadMode.LINEARIZABLE))
+                .thenApply(Reading::entries);
+    }
+
+    /** Collects the names of the nodes below a prefix, with one read for each. */
+    private CompletionStage<Void> names(Bytes prefix, Bytes from, Set<String> names) {
+        return first(1, prefix, prefix.concat(from)).thenCompose(entries -> {
+            if (entries.isEmpty()) {
+                return PortThread.done();
+            }
+            String[] parts =
+                    ConsulKeys.after(prefix, entries.get(0).key()).utf8().split("/", 2);
+            names.add(parts[0]);
+            return names(prefix, Bytes.of(parts[0] + (parts.length == 1 ? "\0" : (char) ('/' + 1))), names);
+        });
+    }
+
+    private <T> CompletionStage<Void> each(Collection<T> all, Function<T, CompletionStage<?>> step) {
+        CompletionStage<Void> done = PortThread.done();
+        for (T one : all) {
+            done = done.thenComposeAsync(before -> step.apply(one).thenAccept(result -> {}), thread);
+        }
+        return done;
+    }
+
+    private CompletionStage<?> node(String name) {
+        Bytes absent = ConsulKeys.ABSENT.concat(Bytes.of(name));
+        return thread.take(kv.find(Op.Range.of(absent), ReadMode.LINEARIZABLE)).thenCompose(read -> {
+            KeyValue since = read.first().orElse(null);
+            if (view.isMember(name)) {
+                return since == null ? PortThread.done() : commit(Txn.of(delete(KeyRange.single(absent))));
+            } else if (since == null) {
+                return commit(Txn.onlyIf(
+                        Compare.absent(absent), Op.put(absent, Bytes.of(Long.toString(wallMillis.getAsLong())))));
+            } else if (wallMillis.getAsLong() - Long.parseLong(since.value().utf8()) < ABSENCE.toMillis()) {
+                return PortThread.done();
+            }
+            Compare still = Compare.unchangedSince(absent, since.modRevision());
+            Map<Bytes, Op> marks = new LinkedHashMap<>();
+            view.marks().stream()
+                    .filter(mark ->
+                            Maintenances.isOf(name, mark) && view.reasonOf(mark).startsWith(CatalogView.OF_NODE))
+                    .forEach(mark -> marks.put(mark, delete(KeyRange.single(mark))));
+            return Maintenances.write(kv, thread, view, still, marks)
+                    .thenCompose(done -> commit(Txn.onlyIf(
+                            still,
+                            delete(KeyRange.prefix(ConsulKeys.registration(name, ""))),
+                            delete(KeyRange.single(ConsulKeys.maintenance(name))),
+                            delete(KeyRange.single(absent)))));
+        });
+    }
+
+    /** Says that a node is there, before it reads its registrations. */
+    public CompletionStage<Void> returned(String name) {
+        Bytes absent = ConsulKeys.ABSENT.concat(Bytes.of(name));
+        return thread.take(kv.find(Op.Range.of(absent), ReadMode.LINEARIZABLE))
+                .thenCompose(read ->
+                        read.entries().isEmpty() ? PortThread.done() : commit(Txn.of(delete(KeyRange.single(absent)))));
+    }
+
+    private CompletionStage<Void> flags(Bytes from) {
+        return first(PAGE, ConsulKeys.FLAGS, from)
+                .thenCompose(page -> page.isEmpty()
+                        ? PortThread.done()
+                        : each(page, this::flagsOfKey)
+                                .thenCompose(done ->
+                                        flags(page.get(page.size() - 1).key().concat(Bytes.wrap(new byte[1])))));
+    }
+
+    private CompletionStage<?> flagsOfKey(KeyValue flags) {
+        KeyRange key = KeyRange.single(ConsulKeys.after(ConsulKeys.FLAGS, flags.key()));
+        return thread.take(kv.find(new Op.Range(key, 0, 1, true, false, false), ReadMode.LINEARIZABLE))
+                .thenCompose(read -> read.first()
+                                .filter(entry -> entry.modRevision() == flags.modRevision())
+                                .isPresent()
+                        ? PortThread.done()
+                        : commit(Txn.onlyIf(
+                                Compare.unchangedSince(flags.key(), flags.modRevision()),
+                                delete(KeyRange.single(flags.key())))));
+    }
+
+    private static Op delete(KeyRange range) {
+        return new Op.Delete(range, false);
+    }
+
+    private CompletionStage<Void> commit(Txn txn) {
+        return thread.take(kv.commitConsul(txn)).thenAccept(result -> {});
+    }
+}

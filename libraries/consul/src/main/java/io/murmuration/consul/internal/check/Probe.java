@@ -1,0 +1,142 @@
+package io.murmuration.consul.internal.check;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consul.internal.call.Fields;
+import io.murmuration.consul.internal.call.Json;
+import io.murmuration.consul.internal.call.Refusal;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node does for an HTTP or TCP check.
+ *
+ * @param target as it was registered: a URL, or a host and a port
+ * @param http null for a TCP check
+ */
+public record Probe(
+        String target,
+        String host,
+        int port,
+        Duration timeout,
+        @Nullable Http http) {
+
+    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(5);
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]*))(?::(\\d{1,5}))?");
+    private static final Pattern WORD = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+    private static final Pattern LINE = Pattern.compile("[\\t -~]*");
+
+    /**
+     * The request of an HTTP check.
+     *
+     * @param serverName that the certificate must have; empty = the host
+     */
+    public record Http(
+            URI url,
+            String method,
+            Map<String, List<String>> headers,
+            String body,
+            boolean skipsVerify,
+            String serverName) {
+
+        boolean hasTls() {
+            return "https".equalsIgnoreCase(url.getScheme());
+        }
+
+        /** Returns the host and port, without a user. */
+        String authority() {
+            return url.getRawAuthority().substring(url.getRawAuthority().lastIndexOf('@') + 1);
+        }
+
+        String pathAndQuery() {
+            return (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                    + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+        }
+    }
+
+    static Probe parse(Fields fields) {
+        String url = fields.text("HTTP", CheckDefinition.TEXT);
+        String tcp = fields.text("TCP", CheckDefinition.NAME);
+        Http http = url.isEmpty() ? null : http(url, fields);
+        Matcher at = HOST_AND_PORT.matcher(http == null ? tcp : http.authority());
+        Refusal.require(
+                at.matches() && (http != null || at.group(3) != null),
+                "Invalid check: " + Refusal.quoted(http == null ? tcp : http.authority()) + " is no host and port");
+        int port = at.group(3) != null ? Integer.parseInt(at.group(3)) : http != null && http.hasTls() ? 443 : 80;
+        Refusal.require(port > 0 && port <= 65_535, "Invalid check: the port must be from 1 to 65535");
+        String host = at.group(1) != null ? at.group(1) : at.group(2).isEmpty() ? "localhost" : at.group(2);
+        Duration timeout = fields.duration("Timeout");
+        timeout = timeout.compareTo(Duration.ZERO) <= 0
+                ? USUAL_TIMEOUT
+                : timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT;
+        return new Probe(http == null ? tcp : url, host, port, timeout, http);
+    }
+
+    private static Http http(String text, Fields fields) {
+        URI url;
+        try {
+            url = new URI(new URI(text).toASCIIString());
+        } catch (URISyntaxException e) {
+            throw new Refusal(400, "Invalid check: HTTP is no URL: " + e.getReason());
+        }
+        Refusal.require(
+                String.valueOf(url.getScheme()).matches("(?i)https?") && url.getRawAuthority() != null,
+                "Invalid check: HTTP must begin with http:// or https://");
+        String method = fields.text("Method", CheckDefinition.NAME);
+        Refusal.require(
+                method.isEmpty() || WORD.matcher(method).matches(), "Invalid check: Method is no method of HTTP");
+        String serverName = fields.text("TLSServerName", CheckDefinition.NAME);
+        Refusal.require(serverName.matches("[\\w.:-]*"), "Invalid check: TLSServerName is no name of a host");
+        return new Http(
+                url,
+                method.isEmpty() ? "GET" : method,
+                headers(fields.object("Header")),
+                fields.text("Body", CheckDefinition.TEXT),
+                fields.isTrue("TLSSkipVerify"),
+                serverName);
+    }
+
+    private static Map<String, List<String>> headers(JsonNode json) {
+        Refusal.require(
+                json.toString().length() <= CheckDefinition.TEXT,
+                "Invalid check: Header has more than " + CheckDefinition.TEXT + " characters");
+        Map<String, List<String>> headers = new TreeMap<>();
+        json.fieldNames().forEachRemaining(name -> {
+            List<String> values = new Fields(Json.object().set("Header", json.get(name))).texts("Header");
+            Refusal.require(
+                    WORD.matcher(name).matches()
+                            && values.stream()
+                                    .allMatch(value -> LINE.matcher(value).matches()),
+                    "Invalid check: the header " + Refusal.quoted(name) + " has characters that HTTP does not allow");
+            headers.put(name, values.stream().map(String::strip).toList());
+        });
+        return headers;
+    }
+
+    ObjectNode json() {
+        ObjectNode json =
+                Json.object().put(http == null ? "TCP" : "HTTP", target).put("Timeout", timeout.toNanos());
+        return http == null
+                ? json
+                : json.put("Method", http.method)
+                        .put("Body", http.body)
+                        .put("TLSSkipVerify", http.skipsVerify)
+                        .put("TLSServerName", http.serverName)
+                        .set("Header", Json.of(http.headers));
+    }
+
+    /** Returns how an output begins. A password or a query may be secret, and is left out. */
+    String shown() {
+        return http == null
+                ? "TCP connect " + target
+                : "HTTP " + http.method + " " + http.url.getScheme() + "://" + http.authority() + http.url.getRawPath();
+    }
+}

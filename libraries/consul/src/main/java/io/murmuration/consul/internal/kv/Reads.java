@@ -1,0 +1,150 @@
+package io.murmuration.consul.internal.kv;
+
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.catalog.ConsulKeys;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Reads selections linearizably, a bounded number at a time. Requests that wait for the same read
+ * share it, as those do that one change has woken. For the port's thread.
+ */
+final class Reads {
+    /** So many single keys are read at a time. */
+    private static final int ROOM = 64;
+
+    /** A prefix takes as much room as so many keys. */
+    private static final int PREFIX = 24;
+
+    /** The heap of an entry beyond its key and value. */
+    private static final int ENTRY_BYTES = 200;
+
+    private record Query(Selection selection, boolean keysOnly) {
+        int weight() {
+            return selection.isPrefix() ? PREFIX : 1;
+        }
+    }
+
+    private final Kv kv;
+    private final PortThread thread;
+    private final long mostBytes;
+    private final Map<Query, CompletableFuture<Found>> waiting = new LinkedHashMap<>();
+    private int used;
+
+    /** @param mostBytes of one read */
+    Reads(Kv kv, PortThread thread, long mostBytes) {
+        this.kv = kv;
+        this.thread = thread;
+        this.mostBytes = mostBytes;
+    }
+
+    CompletionStage<Found> read(Selection selection, boolean keysOnly) {
+        CompletableFuture<Found> found =
+                waiting.computeIfAbsent(new Query(selection, keysOnly), first -> new CompletableFuture<>());
+        proceed();
+        return found;
+    }
+
+    private void proceed() {
+        while (!waiting.isEmpty() && used + waiting.keySet().iterator().next().weight() <= ROOM) {
+            Query query = waiting.keySet().iterator().next();
+            CompletableFuture<Found> result = Objects.requireNonNull(waiting.remove(query));
+            used += query.weight();
+            thread.take(new Read(query).all()).whenComplete((found, failure) -> {
+                used -= query.weight();
+                if (failure == null) {
+                    result.complete(found);
+                } else {
+                    result.completeExceptionally(failure);
+                    failWaiting(failure);
+                }
+                proceed();
+            });
+        }
+    }
+
+    /** Without a majority each read would wait for its deadline, one after the other. */
+    private void failWaiting(Throwable failure) {
+        if (GroupClient.causeOf(failure) instanceof CoordinationException refused
+                && refused.reason() == Reason.NO_QUORUM) {
+            List<CompletableFuture<Found>> all = List.copyOf(waiting.values());
+            waiting.clear();
+            all.forEach(each -> each.completeExceptionally(failure));
+        }
+    }
+
+    /** One read, page by page, at the revision of its first page. */
+    private final class Read {
+        private final Query query;
+        private final Found found;
+        private long bytes;
+
+        Read(Query query) {
+            this.query = query;
+            found = new Found(query.selection);
+        }
+
+        CompletionStage<Found> all() {
+            Selection selection = query.selection;
+            CompletionStage<Void> read = PortThread.done();
+            for (KeyRange range : selection.ranges()) {
+                read = read.thenCompose(before -> pages(range, found.entries::add));
+            }
+            return read.thenCompose(before -> {
+                        if (query.keysOnly
+                                || found.entries.isEmpty()
+                                || !selection.root().isEmpty()) {
+                            return PortThread.done();
+                        }
+                        Bytes flags = ConsulKeys.FLAGS.concat(selection.key());
+                        return flags.size() > Limits.KEY_BYTES
+                                ? PortThread.done()
+                                : pages(
+                                        selection.isPrefix() ? KeyRange.prefix(flags) : KeyRange.single(flags),
+                                        entry -> found.flags.put(
+                                                ConsulKeys.after(ConsulKeys.FLAGS, entry.key()), entry));
+                    })
+                    .thenApply(done -> found);
+        }
+
+        private CompletionStage<Void> pages(KeyRange range, Consumer<KeyValue> take) {
+            boolean isFirst = found.revision < 0;
+            Op.Range search = new Op.Range(range, isFirst ? 0 : found.revision, 0, query.keysOnly, false, false);
+            return kv.find(search, isFirst ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(found.revision))
+                    .thenCompose(page -> {
+                        found.revision = isFirst ? page.revision() : found.revision;
+                        for (KeyValue entry : page.entries()) {
+                            bytes += entry.key().size() + entry.value().size() + ENTRY_BYTES;
+                            take.accept(entry);
+                        }
+                        if (bytes > mostBytes) {
+                            throw new Refusal(
+                                    413,
+                                    "the keys of this prefix take more than " + mostBytes
+                                            + " bytes: read longer prefixes");
+                        } else if (!page.more() || page.entries().isEmpty()) {
+                            return PortThread.done();
+                        }
+                        Bytes last =
+                                page.entries().get(page.entries().size() - 1).key();
+                        return pages(new KeyRange(last.concat(Bytes.wrap(new byte[1])), range.to()), take);
+                    });
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.murmuration.consul.internal.port;
+
+import com.typesafe.config.Config;
+import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consul.internal.check.Network;
+import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.SettingsReader;
+import io.murmuration.membership.member.Address;
+import io.murmuration.services.catalog.SiteKeys;
+import java.util.List;
+import java.util.SortedSet;
+
+/**
+ * The settings of the port. {@code reference.conf} explains each value.
+ *
+ * @param memoryBytes for the requests and answers that are under way
+ */
+public record PortSettings(
+        boolean enabled,
+        String bindHost,
+        int bindPort,
+        String datacenter,
+        List<Network> checkNetworks,
+        int connections,
+        long memoryBytes) {
+
+    public static final String ROOT = "murmuration.consul";
+
+    private static final SortedSet<String> KEYS = SettingsReader.keys(
+            "enabled", "bind.host", "bind.port", "insecure", "datacenter", "check-networks", "max-connections");
+
+    public static PortSettings from(Config application) {
+        SettingsReader read = new SettingsReader(ROOT, SettingsReader.block(application, ROOT));
+        read.refuseUnknown(KEYS);
+        String host =
+                read.parsed("bind.host", "a name or an IP address without a port", text -> new Address(text, 1).host());
+        int port = read.wholeNumber("bind.port");
+        if (port < 0 || port > 65_535) {
+            throw read.bad("bind.port", "from 0 to 65535");
+        } else if (!read.onOff("insecure")
+                && !Address.isLoopback(host)
+                && SecuritySettings.from(application).keys() == null) {
+            throw read.bad(
+                    "bind.host",
+                    "loopback, or other machines could change services and keys: give the cluster keys, "
+                            + "or set insecure = on if the network is trusted");
+        }
+        int connections = read.wholeNumber("max-connections");
+        if (connections < 1) {
+            throw read.bad("max-connections", "at least 1");
+        }
+        String datacenter = read.parsed(
+                "datacenter", "the name of a site: 1 to 63 small letters, digits and hyphens", SiteKeys::checkedName);
+        return new PortSettings(
+                read.onOff("enabled"),
+                host,
+                port,
+                datacenter,
+                networks(read),
+                connections,
+                HeapShares.of(application).part(8, 8, 1_024));
+    }
+
+    private static List<Network> networks(SettingsReader read) {
+        List<String> texts = read.textsOrOne("check-networks");
+        try {
+            return texts.stream().map(Network::parse).toList();
+        } catch (IllegalArgumentException e) {
+            throw read.bad("check-networks", "a list of networks such as \"10.0.0.0/8\"");
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.murmuration.consul.internal.rights;
+
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.api.Caller;
+import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.call.Request;
+import io.murmuration.security.AuditLog;
+import io.murmuration.security.LiveKeys;
+import io.murmuration.security.PeerCheck;
+import io.murmuration.security.Token;
+import io.murmuration.security.key.Subject;
+import io.netty.util.NetUtil;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out who sends a request: by a token, or else by a certificate. For the port's thread. */
+public final class Senders implements AutoCloseable {
+    /** So many tokens and senders are remembered. */
+    private static final int MOST = 1_000;
+
+    /**
+     * The check of a certificate takes a millisecond. It counts so long, or until the keys change.
+     */
+    private static final Duration CERTIFIED = Duration.ofMinutes(1);
+
+    private static final String BEARER = "bearer ";
+
+    private record Certified(LiveKeys.Version by, Instant at, Subject subject) {}
+
+    private final Coordination node;
+    private final PortThread thread;
+    private final @Nullable LiveKeys keys;
+    private final Sender anybody;
+
+    /** By the id and hash of a token. The store checks with each request that it is still valid. */
+    private final Map<String, String> users = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Map<Caller, Coordination> callers = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** @param keys null = everybody may do everything */
+    public Senders(Coordination node, PortThread thread, @Nullable LiveKeys keys) {
+        this.node = node;
+        this.thread = thread;
+        this.keys = keys;
+        anybody = new Sender(thread, null);
+    }
+
+    /** Returns the sender; fails if the request shows nothing valid. */
+    public CompletionStage<Sender> of(Request request) {
+        if (keys == null) {
+            refuseWebPages(request);
+            return CompletableFuture.completedStage(anybody);
+        }
+        LiveKeys.Version current = keys.current();
+        String host = request.client().getHostAddress();
+        String shown = tokenOf(request);
+        if (shown.isEmpty()) {
+            Subject subject = certified(request, current);
+            return CompletableFuture.completedStage(as(
+                    subject.kind() == Subject.Kind.USER
+                            ? Caller.user(subject.name(), host)
+                            : Caller.node(subject.name(), host)));
+        }
+        Token token = Token.parse(shown)
+                .orElseThrow(() -> refused(request, "ACL not found: this is no token of Murmuration"));
+        return userOf(token).thenApply(found -> {
+            String user = found.orElseThrow(
+                    () -> refused(request, "ACL not found: the token is unknown, revoked or expired"));
+            if (Subject.names(current.keys().revoked(), user)) {
+                throw refused(request, "Permission denied: " + user + " was revoked");
+            }
+            return as(new Caller(user, token.id(), host));
+        });
+    }
+
+    /**
+     * A page from the web could use the browser of somebody on this machine, also under a name of
+     * its own.
+     */
+    private static void refuseWebPages(Request request) {
+        String host = request.header("Host").replaceFirst(":\\d+$", "");
+        boolean isNamed =
+                !host.equals("localhost") && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
+        boolean writes = !request.method().equals("GET");
+        String agent = request.header("User-Agent");
+        boolean isBrowser = agent.startsWith("Mozilla/") && !agent.contains("PowerShell");
+        if (writes ? isBrowser || !request.header("Origin").isEmpty() : isBrowser && isNamed) {
+            throw new Refusal(
+                    403, "Permission denied: without keys a browser may only read, at localhost or an IP address");
+        }
+    }
+
+    private static String tokenOf(Request request) {
+        String authorization = request.header("Authorization");
+        boolean isBearer = authorization.regionMatches(true, 0, BEARER, 0, BEARER.length());
+        return Stream.of(
+                        request.text("token"),
+                        request.header("X-Consul-Token"),
+                        isBearer ? authorization.substring(BEARER.length()) : "")
+                .map(String::strip)
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private CompletionStage<Optional<String>> userOf(Token token) {
+        String known = token.id() + " " + token.hash();
+        if (users.containsKey(known)) {
+            return CompletableFuture.completedStage(Optional.ofNullable(users.get(known)));
+        }
+        return thread.take(node.users().userOf(token)).thenApply(found -> {
+            found.ifPresent(user -> users.put(known, user));
+            if (users.size() > MOST) {
+                users.remove(users.keySet().iterator().next());
+            }
+            return found;
+        });
+    }
+
+    private static Subject certified(Request request, LiveKeys.Version current) {
+        SSLSession tls = Objects.requireNonNull(request.tls());
+        Instant now = Instant.now();
+        if (tls.getValue(Senders.class.getName()) instanceof Certified known
+                && known.by.equals(current)
+                && Duration.between(known.at, now).abs().compareTo(CERTIFIED) < 0) {
+            return known.subject;
+        }
+        try {
+            var unused = tls.getPeerCertificates();
+            Subject subject = PeerCheck.check(current.keys(), tls, now);
+            tls.putValue(Senders.class.getName(), new Certified(current, now, subject));
+            return subject;
+        } catch (SSLPeerUnverifiedException none) {
+            throw refused(request, "Permission denied: the cluster has keys, so send a token as X-Consul-Token");
+        } catch (PeerCheck.RefusedException e) {
+            throw refused(request, "Permission denied: " + e.getMessage());
+        }
+    }
+
+    private static Refusal refused(Request request, String why) {
+        AuditLog.write(
+                new AuditLog.Who("", "", request.client().getHostAddress()),
+                new AuditLog.Deed(
+                        request.method(), Refusal.quoted(request.path().utf8()), why, 0));
+        return new Refusal(403, why);
+    }
+
+    private Sender as(Caller caller) {
+        Coordination user = callers.computeIfAbsent(caller, node::as);
+        if (callers.size() > MOST) {
+            Objects.requireNonNull(callers.remove(callers.keySet().iterator().next()))
+                    .forget();
+        }
+        return new Sender(thread, user);
+    }
+
+    @Override
+    public void close() {
+        callers.values().forEach(Coordination::forget);
+    }
+}
