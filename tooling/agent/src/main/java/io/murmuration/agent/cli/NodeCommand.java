@@ -57,8 +57,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--host",
             paramLabel = "HOST",
             description = "Address of this machine for gossip, consensus and Akka's remoting, without a port (default: "
-                    + "127.0.0.1). --bind and --raft override it; --http, --etcd and --zookeeper do not follow "
-                    + "it.")
+                    + "127.0.0.1). --bind and --raft override it; --http, --etcd, --zookeeper and --consul do "
+                    + "not follow it.")
     private @Nullable String host;
 
     @Option(
@@ -115,6 +115,20 @@ final class NodeCommand implements Callable<Integer> {
                     "Answer ZooKeeper's protocol at this address, such as 127.0.0.1:2181. Needs --data, --memory or "
                             + "--transient.")
     private @Nullable HostPort zookeeper;
+
+    @Option(
+            names = "--consul",
+            converter = ListenConverter.class,
+            paramLabel = "HOST:PORT",
+            description = "Answer Consul's HTTP API at this address, such as 127.0.0.1:8500. Needs --data, --memory, "
+                    + "--transient or --client.")
+    private @Nullable HostPort consul;
+
+    @Option(
+            names = "--consul-datacenter",
+            paramLabel = "NAME",
+            description = "What Consul's clients call this cluster (default: dc1); the same on every node.")
+    private @Nullable String consulDatacenter;
 
     @Option(
             names = "--tag",
@@ -309,8 +323,11 @@ final class NodeCommand implements Callable<Integer> {
             return NodeProcess.start(
                     options,
                     http == null ? null : new NodeProcess.Http(http, false),
-                    etcd == null ? null : new NodeProcess.Etcd(etcd, etcdClientUrl),
-                    zookeeper,
+                    new NodeProcess.Ports(
+                            etcd == null ? null : new NodeProcess.Etcd(etcd, etcdClientUrl),
+                            zookeeper,
+                            consul,
+                            consulDatacenter),
                     directory);
         } catch (ConfigException.IO e) {
             throw new CommandFailure(ExitCode.USAGE, "--config cannot be read: " + e.getMessage(), e);
@@ -339,6 +356,10 @@ final class NodeCommand implements Callable<Integer> {
             return message.contains("insecure")
                     ? " (here: --keys FILE or --insecure)"
                     : " (here: --zookeeper HOST:PORT)";
+        } else if (message.contains("murmuration.consul.bind.")) {
+            return message.contains("insecure") ? " (here: --keys FILE or --insecure)" : " (here: --consul HOST:PORT)";
+        } else if (message.contains("murmuration.consul.datacenter")) {
+            return " (here: --consul-datacenter NAME)";
         }
         boolean ofEtcd = message.contains("murmuration.etcd.bind.") || message.contains("clients of etcd");
         return ofEtcd ? " (here: --etcd HOST:PORT)" : "";
@@ -349,7 +370,8 @@ final class NodeCommand implements Callable<Integer> {
         int live = process.view().live().size();
         String raft = run.raft().isEmpty() ? "" : ", agreement " + run.raft();
         String ports = process.etcd().map(address -> ", etcd " + address).orElse("")
-                + process.zookeeper().map(address -> ", ZooKeeper " + address).orElse("");
+                + process.zookeeper().map(address -> ", ZooKeeper " + address).orElse("")
+                + process.consul().map(address -> ", Consul " + address).orElse("");
         return run.name() + " is up: gossip " + run.gossip() + raft + ", management " + run.http() + ports + ", " + live
                 + (live == 1 ? " member" : " members");
     }

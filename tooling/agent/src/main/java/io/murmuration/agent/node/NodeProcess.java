@@ -43,6 +43,7 @@ public final class NodeProcess {
     private @Nullable RunFile run;
     private @Nullable HostPort etcd;
     private @Nullable HostPort zookeeper;
+    private @Nullable HostPort consul;
 
     /**
      * The address of the management endpoint.
@@ -65,6 +66,16 @@ public final class NodeProcess {
      * @param clientUrl where they reach it; null for that of the settings
      */
     public record Etcd(HostPort at, @Nullable String clientUrl) {}
+
+    /** The ports for clients of other stores. Null stands for what the settings say. */
+    public record Ports(
+            @Nullable Etcd etcd,
+            @Nullable HostPort zookeeper,
+            @Nullable HostPort consul,
+            @Nullable String consulDatacenter) {
+
+        static final Ports NONE = new Ports(null, null, null, null);
+    }
 
     private NodeProcess(Config config) throws IOException {
         try {
@@ -94,36 +105,30 @@ public final class NodeProcess {
      */
     public static NodeProcess start(NodeOptions options, @Nullable Http given, RunDirectory directory)
             throws IOException {
-        return start(options, given, null, null, directory);
+        return start(options, given, Ports.NONE, directory);
     }
 
-    /**
-     * The same for a node that also answers etcd's API or ZooKeeper's protocol.
-     *
-     * @param etcdAt null for no such port
-     * @param zookeeperAt null for what the settings say
-     */
-    public static NodeProcess start(
-            NodeOptions options,
-            @Nullable Http given,
-            @Nullable Etcd etcdAt,
-            @Nullable HostPort zookeeperAt,
-            RunDirectory directory)
+    /** The same for a node that also answers clients of etcd, ZooKeeper or Consul. */
+    public static NodeProcess start(NodeOptions options, @Nullable Http given, Ports wanted, RunDirectory directory)
             throws IOException {
         if (given != null) {
             refuseOpenEndpoint(given, options);
         }
+        Etcd etcdAt = wanted.etcd();
         EtcdEndpoint etcd =
                 etcdAt == null ? null : new EtcdEndpoint(etcdAt.at(), etcdAt.clientUrl(), options.insecure());
         // With keys, only its own setting opens ZooKeeper's port to clients without TLS.
         boolean isOpen =
                 options.insecure() && SecuritySettings.from(options.config()).keys() == null;
-        Config ports = ZooKeeperEndpoint.settings(zookeeperAt, isOpen);
+        Config ports = ZooKeeperEndpoint.PORT
+                .settings(wanted.zookeeper(), isOpen)
+                .withFallback(ConsulEndpoint.settings(wanted, isOpen));
         Config config = etcd == null
                 ? options.config(ports, ConfigFactory.empty())
                 : options.config(etcd.settings().withFallback(ports), etcd.defaults());
         refuseEtcdSettings(config, etcd != null);
-        ZooKeeperEndpoint.check(config, zookeeperAt != null);
+        ZooKeeperEndpoint.check(config, wanted.zookeeper() != null);
+        ConsulEndpoint.check(config, wanted);
         Http http = given == null ? Http.of(config) : given;
 
         NodeProcess process = new NodeProcess(config);
@@ -132,7 +137,8 @@ public final class NodeProcess {
             endpoint = process.serve(http, options);
             // Before the node joins: a port that is taken does not concern the cluster.
             process.etcd = etcd == null ? null : etcd.open(process.system);
-            process.zookeeper = ZooKeeperEndpoint.open(process.system);
+            process.zookeeper = ZooKeeperEndpoint.PORT.open(process.system);
+            process.consul = ConsulEndpoint.PORT.open(process.system);
             process.join(endpoint, directory);
             new HeapTrimmer().start(process.consensus == null ? null : Coordination.get(process.system));
             return process;
@@ -213,6 +219,11 @@ public final class NodeProcess {
     /** Returns the address at which the node answers ZooKeeper's protocol, if it does. */
     public Optional<HostPort> zookeeper() {
         return Optional.ofNullable(zookeeper);
+    }
+
+    /** Returns the address at which the node answers Consul's HTTP API, if it does. */
+    public Optional<HostPort> consul() {
+        return Optional.ofNullable(consul);
     }
 
     /** Returns the address at which the node answers etcd's API, if it does. */

@@ -48,6 +48,10 @@ class NodeMessagesTest {
                 "--zookeeper 127.0.0.1:0 | --zookeeper needs a replica | add --data DIR, --memory or --transient",
                 "--zookeeper 127.0.0.1:0 --client | --zookeeper needs a replica | replace --client",
                 "--zookeeper 0.0.0.0:0 --memory | murmuration.zookeeper.bind.host | --keys FILE or --insecure",
+                "--consul 127.0.0.1:0 | --consul needs a store | add --data DIR, --memory, --transient or --client",
+                "--consul 0.0.0.0:0 --memory | murmuration.consul.bind.host | --keys FILE or --insecure",
+                "--consul-datacenter east --memory | --consul-datacenter needs | --consul HOST:PORT",
+                "--consul 127.0.0.1:0 --consul-datacenter a.b --memory | small letters | --consul-datacenter NAME",
                 "--bind [::1] | --bind | the port is missing",
                 "--bind 127.0.0.1:99999 | --bind | port must be from 1 to 65535",
                 "--seed 127.0.0.1 | --seed | the port is missing",
@@ -96,12 +100,13 @@ class NodeMessagesTest {
         }
     }
 
-    @Test
-    void aPortForZooKeeperThatIsTakenIsNamedWithItsOption() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"--zookeeper, ZooKeeper", "--consul, Consul"})
+    void aPortForClientsThatIsTakenIsNamedWithItsOption(String option, String store) throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String at = "127.0.0.1:" + taken.getLocalPort();
-            assertThat(start("--memory", "--bind", "127.0.0.1:0", "--http", "127.0.0.1:0", "--zookeeper", at))
-                    .contains("cannot listen for ZooKeeper's clients at " + at, "--zookeeper HOST:PORT");
+            assertThat(start("--memory", "--bind", "127.0.0.1:0", "--http", "127.0.0.1:0", option, at))
+                    .contains("cannot listen for " + store + "'s clients at " + at, option + " HOST:PORT");
         }
     }
 }

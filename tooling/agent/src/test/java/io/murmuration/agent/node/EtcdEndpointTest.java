@@ -38,8 +38,7 @@ class EtcdEndpointTest {
         return NodeProcess.start(
                 options(consensus, null),
                 new NodeProcess.Http(ANYWHERE, false),
-                new NodeProcess.Etcd(etcd, null),
-                null,
+                new NodeProcess.Ports(new NodeProcess.Etcd(etcd, null), null, null, null),
                 new RunDirectory(folder));
     }
 
