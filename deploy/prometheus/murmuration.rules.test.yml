@@ -388,6 +388,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'murmuration_consul_serving{job="bad",instance="a"}', values: '1x2 0x18'}
+      - {series: 'murmuration_consul_serving{job="restarting",instance="a"}', values: '1x8 0x2 1x10'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationConsulNotServing
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a does not serve clients of Consul
+              description: "`murmuration raft status` at this node says why."
+
+  - interval: 1m
+    input_series:
       - {series: 'murmuration_site_age_seconds{job="east",instance="a",site="cut"}', values: '3+60x20'}
       - {series: 'murmuration_site_max_age_seconds{job="east",instance="a",site="cut"}', values: '60x20'}
       - {series: 'murmuration_site_age_seconds{job="east",instance="a",site="patient"}', values: '3+60x20'}

@@ -50,6 +50,14 @@ groups:
           summary: "{{ $labels.instance }} takes no clients of ZooKeeper"
           description: "`murmuration raft status` at this node says why."
 
+      - alert: MurmurationConsulNotServing
+        expr: murmuration_consul_serving == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not serve clients of Consul"
+          description: "`murmuration raft status` at this node says why."
+
       - alert: MurmurationEntityTypeRefused
         expr: murmuration_entity_type_refused > 0
         for: 5m

@@ -111,8 +111,9 @@ export class Replicas {
     this.table = new Table('', 'Node', 'Role', 'State', '#Term', '#Entries behind', 'Address', '');
     this.size = element('p');
     this.port = element('p');
+    this.consul = element('p');
     this.element = element('div', {},
-        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size, this.port);
+        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size, this.port, this.consul);
   }
 
   async refresh({writes}) {
@@ -123,6 +124,11 @@ export class Replicas {
         ? `serves: connections ${port.connections}, watches ${port.watches}, `
             + `outstanding writes ${port.outstanding_writes}.`
         : `does not serve: ${port.reason}.`);
+    const consul = group.consul;
+    this.consul.textContent = !consul ? '' : `Consul's port of this node ` + (consul.serving
+        ? `serves: connections ${consul.connections}, waiting queries ${consul.waiting_queries}, `
+            + `instances ${consul.instances}.`
+        : `does not serve: ${consul.reason}.`);
     this.word.textContent = group.autopilot ? `${group.autopilot.word}. ${group.autopilot.last_step}` : '';
     this.table.show(group.leader ? `${group.leader} leads in term ${group.term}` : 'There is no leader',
         group.replicas.map((replica) => ({

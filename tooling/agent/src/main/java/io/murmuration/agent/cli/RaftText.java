@@ -5,6 +5,8 @@ import io.murmuration.consensus.ClusterRecovery.Recovered;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats the status of the Raft group as text. */
 final class RaftText {
@@ -18,7 +20,7 @@ final class RaftText {
             lines.add("no replica answers " + status.path("asked").asText()
                     + (waiting.isEmpty() ? "" : ", which is waiting: " + waiting));
             lines.addAll(lostMajority(status));
-            lines.addAll(zookeeper(status));
+            lines.addAll(ports(status));
             return lines;
         }
         String leader = status.path("leader").asText();
@@ -43,21 +45,29 @@ final class RaftText {
         if (status.has("autopilot")) {
             lines.addAll(autopilot(status.path("autopilot")));
         }
-        lines.addAll(zookeeper(status));
+        lines.addAll(ports(status));
         return lines;
     }
 
-    private static List<String> zookeeper(JsonNode status) {
-        JsonNode port = status.path("zookeeper");
+    private static List<String> ports(JsonNode status) {
+        List<String> lines = new ArrayList<>();
+        lines.addAll(port(status, "ZooKeeper", List.of("connections", "watches", "outstanding_writes")));
+        lines.addAll(port(status, "Consul", List.of("connections", "waiting_queries", "instances")));
+        return lines;
+    }
+
+    private static List<String> port(JsonNode status, String store, List<String> figures) {
+        JsonNode port = status.path(store.toLowerCase(Locale.ROOT));
         if (port.isMissingNode()) {
             return List.of();
         }
         String what = port.path("serving").asBoolean()
-                ? " serves: connections " + port.path("connections").asText() + ", watches "
-                        + port.path("watches").asText() + ", outstanding writes "
-                        + port.path("outstanding_writes").asText()
+                ? figures.stream()
+                        .map(name ->
+                                name.replace('_', ' ') + " " + port.path(name).asText())
+                        .collect(Collectors.joining(", ", " serves: ", ""))
                 : " does not serve: " + port.path("reason").asText();
-        return List.of("ZooKeeper's port of " + status.path("asked").asText() + what);
+        return List.of(store + "'s port of " + status.path("asked").asText() + what);
     }
 
     private static List<String> lostMajority(JsonNode status) {

@@ -105,6 +105,15 @@ class StoreTextTest {
     }
 
     @Test
+    void theStatusSaysWhetherThePortForConsulServes() throws IOException {
+        assertThat(RaftText.status(read("{'asked':'a','consul':{'serving':false,'reason':'it knows no leader'}}")))
+                .endsWith("Consul's port of a does not serve: it knows no leader");
+        assertThat(RaftText.status(read("{'asked':'a','cluster':'c1','consul':{'serving':true,'connections':2,"
+                        + "'waiting_queries':1,'instances':7}}")))
+                .endsWith("Consul's port of a serves: connections 2, waiting queries 1, instances 7");
+    }
+
+    @Test
     void aWaitingNodeShowsItsReason() throws IOException {
         JsonNode status = read("{'asked':'a','waiting':'a sees 1 of 3 voters','replicas':[]}");
 

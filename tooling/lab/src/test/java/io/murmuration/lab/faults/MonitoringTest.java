@@ -77,6 +77,8 @@ class MonitoringTest {
                 "127.0.0.1:" + ports.get(0),
                 "--seed",
                 "127.0.0.1:" + ports.get(1),
+                "--consul",
+                "127.0.0.1:0",
                 "--zookeeper",
                 "127.0.0.1:0",
                 "--expect",

@@ -83,6 +83,10 @@ final class ConsoleFeed {
                 .filter(port -> !port.serves())
                 .ifPresent(port -> all.add(new StuckWork.Trouble(
                         "ZooKeeper's port of this node takes no clients.", "The reason: " + port.notServing())));
+        node.consul()
+                .filter(port -> !port.serves())
+                .ifPresent(port -> all.add(new StuckWork.Trouble(
+                        "Consul's port of this node does not serve.", "The reason: " + port.notServing())));
         all.addAll(troubles.of(store));
         return all;
     }

@@ -9,6 +9,7 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.Tags;
+import io.murmuration.services.internal.ConsulFigures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +73,11 @@ public interface ManagedNode {
 
     /** Returns the figures of the port for clients of ZooKeeper; empty if the node has none. */
     default Optional<PortFigures> zookeeper() {
+        return Optional.empty();
+    }
+
+    /** Returns the figures of the port for clients of Consul; empty if the node has none. */
+    default Optional<ConsulFigures> consul() {
         return Optional.empty();
     }
 

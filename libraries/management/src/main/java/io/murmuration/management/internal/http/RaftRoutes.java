@@ -230,6 +230,13 @@ final class RaftRoutes {
                         .put("connections", port.connections())
                         .put("watches", port.watches())
                         .put("outstanding_writes", port.outstanding()));
+        node.consul()
+                .ifPresent(port -> json.putObject("consul")
+                        .put("serving", port.serves())
+                        .put("reason", port.notServing())
+                        .put("connections", port.connections())
+                        .put("waiting_queries", port.waiting())
+                        .put("instances", port.instances()));
         Optional<Views> seen = views(store);
         boolean works = seen.filter(
                         views -> views.chief().quorum() && views.chief().leader() != 0)

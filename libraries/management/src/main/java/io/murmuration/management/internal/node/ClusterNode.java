@@ -15,6 +15,7 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.Tags;
+import io.murmuration.services.internal.ConsulFigures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -139,6 +140,11 @@ final class ClusterNode implements ManagedNode {
     @Override
     public Optional<PortFigures> zookeeper() {
         return metrics.zookeeper();
+    }
+
+    @Override
+    public Optional<ConsulFigures> consul() {
+        return metrics.consul();
     }
 
     @Override

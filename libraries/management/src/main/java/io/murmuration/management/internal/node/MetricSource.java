@@ -11,6 +11,7 @@ import io.murmuration.membership.Recording;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.services.Services;
+import io.murmuration.services.internal.ConsulFigures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,10 @@ public final class MetricSource {
 
     Optional<PortFigures> zookeeper() {
         return coordination.flatMap(known -> LocalTree.get(system).figures());
+    }
+
+    Optional<ConsulFigures> consul() {
+        return ConsulFigures.of(system);
     }
 
     long heapBytes() {
@@ -94,6 +99,7 @@ public final class MetricSource {
                 metrics.addAll(EntityMetrics.of(known.entityStats()));
             });
             zookeeper().ifPresent(port -> metrics.addAll(NodeMetrics.of(port)));
+            consul().ifPresent(port -> metrics.addAll(NodeMetrics.of(port)));
             keys.ifPresent(known -> metrics.addAll(NodeMetrics.of(known)));
             Services.started(system).ifPresent(services -> metrics.addAll(NodeMetrics.of(services.stats())));
             return metrics;

@@ -18,6 +18,7 @@ import io.murmuration.membership.swim.SwimStats;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
 import io.murmuration.services.ServiceStats;
+import io.murmuration.services.internal.ConsulFigures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -222,6 +223,21 @@ final class NodeMetrics {
                         Kind.COUNTER,
                         "Connections closed, by cause",
                         closed));
+    }
+
+    /** Returns the metrics of the port for clients of Consul. */
+    static List<Metric> of(ConsulFigures port) {
+        return List.of(
+                Metric.gauge("murmuration_consul_serving", "1 while the port answers, else 0", port.serves() ? 1 : 0),
+                Metric.gauge("murmuration_consul_connections", "Open connections", port.connections()),
+                Metric.gauge("murmuration_consul_waiting_queries", "Queries that wait for a change", port.waiting()),
+                Metric.gauge("murmuration_consul_instances", "Instances registered at this port", port.instances()),
+                Metric.gauge("murmuration_consul_late_checks", "Checks that wait, as too many run", port.lateChecks()),
+                Metric.counter("murmuration_consul_requests_total", "Requests received", port.requests()),
+                Metric.counter(
+                        "murmuration_consul_requests_failed_total",
+                        "Requests answered with status 500",
+                        port.failed()));
     }
 
     /** Returns the metrics of the instances that this node has registered. */

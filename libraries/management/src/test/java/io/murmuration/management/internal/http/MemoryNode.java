@@ -62,6 +62,10 @@ final class MemoryNode implements BeforeAllCallback, AfterAllCallback {
         return new ClusterStore(access, membership(), system, () -> "");
     }
 
+    ActorSystem<?> system() {
+        return system;
+    }
+
     LocalTree tree() {
         return LocalTree.get(system);
     }
