@@ -174,7 +174,13 @@ public final class SiteCopies implements RangeFollower.Copy {
         return Optional.ofNullable(sites.get(site)).map(Linked::instances);
     }
 
-    /** Does the same, unless they are too old for a failover. */
+    /** Returns whether the first copy of a site is complete. */
+    public boolean isCopied(String site) {
+        Linked linked = sites.get(site);
+        return linked != null && linked.state().complete();
+    }
+
+    /** Returns the instances of a site, unless they are too old for a failover. */
     Optional<CatalogCopy> fresh(String site) {
         return Optional.ofNullable(sites.get(site))
                 .filter(linked -> linked.state().isFresh(wallMillis.getAsLong()))

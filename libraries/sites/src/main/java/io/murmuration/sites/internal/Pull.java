@@ -1,5 +1,6 @@
 package io.murmuration.sites.internal;
 
+import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
@@ -9,22 +10,31 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteState;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to keep a copy current: reads the site at one revision, writes what the copy lacks,
- * and then follows the changes. It ends at the first failure. The next attempt compares all keys
- * again, so compaction, a restore and a node that died in a batch need no care of their own.
+ * One attempt to keep a copy current: follows the changes of the site, reads its keys meanwhile,
+ * and writes what the copy lacks. No read needs an earlier revision, which a busy site may have
+ * compacted before a distant one has read all. It ends at the first failure. The next attempt
+ * compares all keys again, so compaction, a restore and a node that died in a batch need no care of
+ * their own.
  *
  * <p>Thread-safe: the client threads of both clusters call it.
  */
@@ -34,6 +44,9 @@ final class Pull {
 
     /** For a page of keys, and for watches that do not move although the site answers. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** Each service takes a round trip. Prefixes are read one by one, as their pages may fill the line. */
+    private static final int SERVICES_AT_ONCE = 16;
 
     /** The site had this revision at that time, or later. */
     private record Mark(long cluster, long revision, long millis) {}
@@ -49,14 +62,21 @@ final class Pull {
     /** The revision that the watch of each range has passed. */
     private final long[] passed;
 
+    /** For each range of which a page is on its way: the keys of which its watch has told since. */
+    private final Map<Integer, Set<Bytes>> overtaken = new HashMap<>();
+
+    private int unread;
+
     /** The newest mark up to which the backlog has all changes. */
     private Mark reached = new Mark(0, 0, 0);
 
     private @Nullable Mark awaited;
     private boolean reachedIsNew;
 
-    /** Whether no round may begin: one is under way, or the site is still being read. */
-    private boolean writing = true;
+    /** Whether all is read, and the watches have caught up with it. No key goes back from then on. */
+    private boolean isLoaded;
+
+    private boolean writing;
 
     private long movedNanos;
     private volatile boolean hasWorked;
@@ -74,7 +94,8 @@ final class Pull {
     CompletionStage<Void> start() {
         then(mark(), mark -> {
             reached = mark;
-            readSite(0);
+            follow();
+            readSite();
         });
         return ended;
     }
@@ -125,50 +146,68 @@ final class Pull {
         long millis = home.wallMillis().getAsLong();
         Op.Range nothing = new Op.Range(KeyRange.single(link.ranges().get(0).from()), 0, 1, true, true, false);
         return far(source.kv()
+                .get()
                 .find(nothing, ReadMode.LINEARIZABLE)
                 .thenCompose(read -> source.cluster().get().thenApply(id -> new Mark(id, read.revision(), millis))));
     }
 
-    private void readSite(int place) {
-        if (place == passed.length) {
-            KeyRange copy = KeyRange.prefix(SiteKeys.copies(link.site()));
-            read(
-                    this::pageOfCopy,
-                    Op.Range.of(copy),
-                    entry -> backlog.present(entry.key(), entry.value()),
-                    this::follow);
-        } else if (reached.revision() == 0) {
-            readSite(passed.length); // it is empty, and a read at revision 0 is one of the newest
-        } else {
-            Op.Range range = Op.Range.of(link.ranges().get(place)).atRevision(reached.revision());
-            read(this::pageOfSite, range, entry -> backlog.put(entry.key(), entry.value()), () -> readSite(place + 1));
+    private void readSite() {
+        Queue<Integer> services = new ArrayDeque<>();
+        Queue<Integer> prefixes = new ArrayDeque<>();
+        for (KeyRange range : link.ranges()) {
+            (range.from().startsWith(InstanceCodec.prefix("")) ? services : prefixes).add(unread++);
+        }
+        readNext(prefixes);
+        for (int i = 0; i < SERVICES_AT_ONCE; i++) {
+            readNext(services);
         }
     }
 
-    private CompletionStage<Reading> pageOfCopy(Op.Range query) {
-        return home.kv().within(PATIENCE).find(query, ReadMode.LINEARIZABLE);
+    private void readNext(Queue<Integer> places) {
+        Integer place = places.poll();
+        if (place != null) {
+            readSite(place, link.ranges().get(place), () -> {
+                if (--unread == 0) {
+                    readCopy(KeyRange.prefix(SiteKeys.copies(link.site())));
+                } else {
+                    readNext(places);
+                }
+            });
+        }
     }
 
-    private CompletionStage<Reading> pageOfSite(Op.Range query) {
-        return far(source.kv().within(PATIENCE).find(query, ReadMode.LINEARIZABLE));
-    }
-
-    /** Reads page by page, so that a site beyond the limit is not read to its end. */
-    private void read(
-            Function<Op.Range, CompletionStage<Reading>> pages,
-            Op.Range query,
-            Consumer<KeyValue> each,
-            Runnable next) {
-        then(pages.apply(query), page -> {
-            page.entries().forEach(each);
-            if (page.more() && !page.entries().isEmpty()) {
-                Bytes last = page.entries().get(page.entries().size() - 1).key();
-                KeyRange rest = new KeyRange(last.concat(BEHIND), query.range().to());
-                read(pages, Op.Range.of(rest).atRevision(query.revision()), each, next);
-            } else {
-                next.run();
-            }
+    /**
+     * Reads page by page, so that a site beyond the limit is not read to its end. A page has all
+     * that the watch has told before it was asked for. Of later changes, the watch tells the last.
+     */
+    private void readSite(int place, KeyRange range, Runnable next) {
+        Set<Bytes> told = new HashSet<>();
+        overtaken.put(place, told);
+        then(far(page(source.kv().get(), range)), page -> {
+            overtaken.remove(place);
+            page.entries().stream()
+                    .filter(entry -> !told.contains(entry.key()))
+                    .forEach(entry -> backlog.put(entry.key(), entry.value()));
+            rest(range, page).ifPresentOrElse(rest -> readSite(place, rest, next), next);
         });
+    }
+
+    private void readCopy(KeyRange range) {
+        then(page(home.kv(), range), page -> {
+            page.entries().forEach(entry -> backlog.present(entry.key(), entry.value()));
+            rest(range, page).ifPresentOrElse(this::readCopy, this::beat);
+        });
+    }
+
+    private static CompletionStage<Reading> page(Kv kv, KeyRange range) {
+        return kv.within(PATIENCE).find(Op.Range.of(range), ReadMode.LINEARIZABLE);
+    }
+
+    private static Optional<KeyRange> rest(KeyRange range, Reading page) {
+        List<KeyValue> entries = page.entries();
+        return page.more() && !entries.isEmpty()
+                ? Optional.of(new KeyRange(entries.get(entries.size() - 1).key().concat(BEHIND), range.to()))
+                : Optional.empty();
     }
 
     private void follow() {
@@ -176,16 +215,8 @@ final class Pull {
         for (KeyRange range : link.ranges()) {
             int place = watches.size();
             WatchSpec spec = WatchSpec.of(range).from(reached.revision() + 1);
-            watches.add(source.kv().watch(spec, event -> step(() -> hear(place, event))));
+            watches.add(source.kv().get().watch(spec, event -> step(() -> hear(place, event))));
         }
-        // A site that was replaced while it was read must not count as copied.
-        then(far(source.cluster().get()), cluster -> {
-            requireSame(cluster);
-            reachedIsNew = true;
-            writing = false;
-            write();
-            beatLater();
-        });
     }
 
     private void requireSame(long cluster) {
@@ -203,6 +234,10 @@ final class Pull {
                     .filter(each -> !each.isDelete())
                     .forEach(
                             each -> backlog.put(each.entry().key(), each.entry().value()));
+            Set<Bytes> told = overtaken.get(place);
+            if (told != null) {
+                changed.changes().forEach(each -> told.add(each.entry().key()));
+            }
             passed[place] = changed.revision();
         } else if (event instanceof WatchEvent.Progress progress) {
             passed[place] = progress.revision();
@@ -218,12 +253,19 @@ final class Pull {
         write();
     }
 
-    private void beatLater() {
-        home.kv().timing().after(link.beat(), () -> step(() -> then(mark(), this::marked)));
+    private void beat() {
+        long heard = Arrays.stream(passed).max().orElseThrow();
+        then(mark(), mark -> marked(mark, heard));
     }
 
-    private void marked(Mark mark) {
+    /** @param heard the newest revision of which a watch had told when the mark was asked for */
+    private void marked(Mark mark, long heard) {
         requireSame(mark.cluster());
+        if (mark.revision() < heard) {
+            // The watches would wait for revisions that the site has yet to reach again.
+            throw new IllegalStateException("the site has gone back from revision " + heard + " to " + mark.revision()
+                    + ", as after an old image of its disk was restored");
+        }
         long now = home.kv().timing().nowNanos();
         if (awaited == null) {
             awaited = mark;
@@ -233,7 +275,7 @@ final class Pull {
             throw new IllegalStateException("the site answers, but sends no changes");
         }
         write();
-        beatLater();
+        home.kv().timing().after(link.beat(), () -> step(this::beat));
     }
 
     private void write() {
@@ -241,9 +283,10 @@ final class Pull {
         if (awaited != null && revision >= awaited.revision()) {
             reached = awaited;
             reachedIsNew = true;
+            isLoaded = true;
             awaited = null;
         }
-        if (!writing && (reachedIsNew || backlog.hasNews())) {
+        if (isLoaded && !writing && (reachedIsNew || backlog.hasNews())) {
             writing = true;
             reachedIsNew = false;
             backlog.beginRound();

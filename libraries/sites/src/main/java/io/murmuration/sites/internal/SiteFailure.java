@@ -16,6 +16,9 @@ final class SiteFailure extends RuntimeException {
     /** A client's advice for a lost majority. A link cannot tell that from a cut, where it does harm. */
     private static final String ADVICE = "the store has lost its majority: .*`(; )?";
 
+    /** The site's advice to a caller without keys. A link does not use the keys of its node. */
+    private static final String KEYS_OF_A_NODE = "start it with --keys, or set murmuration.security.keys";
+
     private final boolean isSilence;
 
     SiteFailure(String site, Throwable failure) {
@@ -24,7 +27,9 @@ final class SiteFailure extends RuntimeException {
     }
 
     private static String text(String site, Throwable failure) {
-        String said = messageOf(failure).replaceFirst(ADVICE, "");
+        String said = messageOf(failure)
+                .replaceFirst(ADVICE, "")
+                .replace(KEYS_OF_A_NODE, "set " + LinkSettings.ROOT + "." + site + ".keys");
         return isSilence(failure)
                 ? site + " is down or cut off" + (said.isEmpty() ? "" : ": " + said)
                 : "at " + site + ": " + said;

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * @param cluster asks for the id of that cluster, which is another one after a restore
  * @param close does not wait
  */
-public record SourceSite(Kv kv, Supplier<CompletionStage<Long>> cluster, Runnable close) {
+public record SourceSite(Supplier<Kv> kv, Supplier<CompletionStage<Long>> cluster, Runnable close) {
 
     /** Opens a client, which connects meanwhile. Takes the time in which an actor system starts. */
     static SourceSite open(LinkSettings link) {
@@ -29,7 +29,7 @@ public record SourceSite(Kv kv, Supplier<CompletionStage<Long>> cluster, Runnabl
                         "akka.coordinated-shutdown.run-by-jvm-shutdown-hook",
                         false));
         return new SourceSite(
-                client.kv(),
+                client::kv,
                 () -> client.admin().status().thenApply(status -> status.clusterId()),
                 client.system()::terminate);
     }

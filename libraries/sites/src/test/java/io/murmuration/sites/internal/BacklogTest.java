@@ -75,6 +75,9 @@ class BacklogTest {
         assertThat(SiteFailure.problemOf(
                         new SiteFailure("west", CoordinationException.refused(Reason.PERMISSION_DENIED, "no"))))
                 .isEqualTo("at west: no");
+        String open = "this cluster speaks TLS only: start it with --keys, or set murmuration.security.keys";
+        assertThat(SiteFailure.problemOf(new SiteFailure("west", CoordinationException.refused(Reason.DEADLINE, open))))
+                .endsWith("TLS only: set murmuration.sites.west.keys");
         assertThat(SiteFailure.problemOf(CoordinationException.refused(Reason.QUOTA, "full")))
                 .isEqualTo("at this site: full");
     }

@@ -27,6 +27,7 @@ import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +64,10 @@ class LinkTest {
             Cluster.start(new ClusterSettings(3, 1, "murmuration.services.failover.billing = [north, west]"));
     private volatile Cluster west = Cluster.start(new ClusterSettings(3, 2, ""));
     private String more = "";
+
+    /** Answers in west's place, under its id. */
+    private volatile Optional<Coordination> oldImage = Optional.empty();
+
     private final AtomicInteger attempts = new AtomicInteger();
 
     // tag::read-a-site
@@ -87,7 +92,9 @@ class LinkTest {
             attempts.incrementAndGet();
             Coordination far = west.node(3).coordination();
             return CompletableFuture.completedStage(new SourceSite(
-                    far.kv(), () -> far.admin().status().thenApply(status -> status.clusterId()), () -> {}));
+                    () -> oldImage.orElse(far).kv(),
+                    () -> far.admin().status().thenApply(status -> status.clusterId()),
+                    () -> {}));
         });
     }
 
@@ -306,6 +313,50 @@ class LinkTest {
         }
         awaitEqual();
         assertThat(fewest).hasValue(300);
+    }
+
+    @Test
+    void aSiteThatGoesBackUnderItsIdIsReadAgain() {
+        for (int i = 0; i < 20; i++) {
+            west.await(kv(west).put("prices/tea", "new"));
+        }
+        linkAll();
+        try (Cluster old = Cluster.start(new ClusterSettings(1, 3, ""))) {
+            old.await(kv(old).put("prices/tea", "old"));
+            oldImage = Optional.of(any(old).coordination());
+            await("the old value", () -> {
+                old.time().advance(Duration.ofMillis(100));
+                return keys(east, "/_sites/west/prices/").equals(Map.of("tea", "old"));
+            });
+        }
+    }
+
+    @Test
+    void aBusySiteIsCopiedAlthoughItsHistoryIsShorterThanTheReading() {
+        more = "murmuration.sites.west.prefixes = "
+                + IntStream.range(100, 999).mapToObj(i -> "prices/" + i).toList();
+        east.nodes().forEach(this::link);
+        List<Long> revisions = new ArrayList<>();
+        List<Integer> seen = new CopyOnWriteArrayList<>();
+        Sites.get(any(east).system())
+                .kv("west")
+                .watch(
+                        "prices/998",
+                        change ->
+                                seen.add(Integer.valueOf(change.entry().value().utf8())));
+        await("the first copy", () -> {
+            int step = revisions.size();
+            west.await(kv(west).delete("prices/100/" + (step - 1)));
+            west.await(kv(west).put("prices/100/" + step, "v"));
+            revisions.add(west.await(kv(west).put("prices/998", "" + step)));
+            if (step >= 3) {
+                west.await(kv(west).compact(revisions.get(step - 3)));
+            }
+            return state().filter(SiteState::complete).isPresent();
+        });
+        awaitEqual();
+        assertThat(attempts).hasValue(1);
+        assertThat(seen).isNotEmpty().isSorted();
     }
 
     @Test

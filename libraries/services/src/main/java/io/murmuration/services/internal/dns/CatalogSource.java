@@ -80,16 +80,25 @@ final class CatalogSource implements DnsAnswers.Source {
 
     @Override
     public Optional<DnsAnswers.Source> site(String name) {
-        return copy.sites().of(name).map(Site::new);
+        return copy.sites()
+                .of(name)
+                .map(instances -> new Site(instances, copy.sites().isCopied(name)));
     }
 
     /** Answers from the copy of a linked site, however old that is. */
     private final class Site implements DnsAnswers.Source {
 
         private final CatalogCopy instances;
+        private final boolean isCopied;
 
-        Site(CatalogCopy instances) {
+        Site(CatalogCopy instances, boolean isCopied) {
             this.instances = instances;
+            this.isCopied = isCopied;
+        }
+
+        @Override
+        public boolean isPartial() {
+            return !isCopied;
         }
 
         @Override

@@ -75,6 +75,11 @@ final class DnsAnswers {
         /** Returns the addresses of a host that an instance names; none if it has none. */
         CompletionStage<List<InetAddress>> addresses(String host);
 
+        /** Returns whether services may be missing, as of a site whose first copy is not complete. */
+        default boolean isPartial() {
+            return false;
+        }
+
         /** Returns the instances of a linked site; empty if there is no such site. */
         default Optional<Source> site(String name) {
             return Optional.empty();
@@ -214,6 +219,11 @@ final class DnsAnswers {
         String service = service(plain);
         if (!from.knows(service)) {
             return CompletableFuture.completedStage(Optional.empty());
+        }
+        if (!service.isEmpty() && from.isPartial()) {
+            response.getHeader().unsetFlag(Flags.AA);
+            response.getHeader().setRcode(Rcode.SERVFAIL);
+            return CompletableFuture.completedStage(Optional.of(response));
         }
         if (!service.isEmpty() && from.has(service)) {
             List<Place> places = places(question, from.inRotation(service));

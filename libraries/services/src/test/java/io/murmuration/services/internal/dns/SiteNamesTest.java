@@ -56,6 +56,9 @@ class SiteNamesTest {
         cluster.time().advance(Duration.ofMillis(100));
         Message answer = new SimpleResolver(server)
                 .send(Message.newQuery(Record.newRecord(Name.fromString(name + ".murmuration."), type, DClass.IN)));
+        if (answer.getRcode() == Rcode.SERVFAIL) {
+            return "failure";
+        }
         return answer.getRcode() == Rcode.NXDOMAIN
                 ? "no such name"
                 : answer.getSection(Section.ANSWER).stream()
@@ -97,5 +100,17 @@ class SiteNamesTest {
                 .kv()
                 .commitSite(Txn.of(new Op.Delete(KeyRange.single(SiteKeys.state("west")), false))));
         assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("no such name");
+    }
+
+    @Test
+    void aSiteThatIsNotCopiedYetIsAFailureAndNoMissingName(Cluster cluster) throws IOException {
+        SiteState begun = new SiteState("west", "", false, 0, Duration.ofHours(1), 0, 0, 0, 0, "");
+        cluster.await(
+                cluster.node(1).coordination().kv().commitSite(Txn.of(Op.put(SiteKeys.state("west"), begun.encode()))));
+        assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("failure");
+        assertThat(ask(cluster, "service.west", Type.A)).isEmpty();
+
+        copy(cluster, "west", "10.0.2.1", Duration.ofHours(1));
+        assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("10.0.2.1");
     }
 }
