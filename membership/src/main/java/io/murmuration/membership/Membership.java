@@ -242,7 +242,13 @@ public final class Membership implements Extension {
      * continue.
      */
     public Listening listen(MembershipListener listener, Executor executor) {
-        return node.listen(listener, executor);
+        return node.listen(listener, executor, true);
+    }
+
+    /** Does what {@link #listen} does, without a warning if this node never joins. */
+    @InternalApi
+    public Listening listenIfJoined(MembershipListener listener, Executor executor) {
+        return node.listen(listener, executor, false);
     }
 
     /**

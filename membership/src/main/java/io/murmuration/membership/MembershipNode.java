@@ -63,8 +63,8 @@ record MembershipNode(
         ActorRef<WatchActor.Command> watch =
                 system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, Props.empty());
         if (system.address().hasGlobalScope()) {
-            subscriptions.tell(
-                    new SubscriptionsActor.Listen(new ListenerActor.Gate(new RestartedPeers(system), Runnable::run)));
+            subscriptions.tell(new SubscriptionsActor.Listen(
+                    new ListenerActor.Gate(new RestartedPeers(system), Runnable::run), true));
         }
         leaveOnShutdown(system, settings, membership.narrow());
         return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);
@@ -96,9 +96,9 @@ record MembershipNode(
         return subscriptionsActor.narrow();
     }
 
-    Membership.Listening listen(MembershipListener listener, Executor executor) {
+    Membership.Listening listen(MembershipListener listener, Executor executor, boolean needsJoin) {
         ListenerActor.Gate gate = new ListenerActor.Gate(listener, executor);
-        subscriptionsActor.tell(new SubscriptionsActor.Listen(gate));
+        subscriptionsActor.tell(new SubscriptionsActor.Listen(gate, needsJoin));
         return () -> {
             gate.close();
             subscriptionsActor.tell(new SubscriptionsActor.Unlisten(gate));

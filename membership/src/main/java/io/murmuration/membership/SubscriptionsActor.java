@@ -46,7 +46,7 @@ final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Comma
     }
 
     /** Registers a listener. */
-    record Listen(ListenerActor.Gate gate) implements Command {}
+    record Listen(ListenerActor.Gate gate, boolean needsJoin) implements Command {}
 
     /** Removes a listener. */
     record Unlisten(ListenerActor.Gate gate) implements Command {}
@@ -188,7 +188,9 @@ final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Comma
     private Behavior<Command> onListen(Listen listen) {
         ActorRef<ListenerActor.Command> listener = getContext().spawnAnonymous(ListenerActor.create(listen.gate()));
         listeners.put(listen.gate(), listener);
-        published.usedBy("a listener");
+        if (listen.needsJoin()) {
+            published.usedBy("a listener");
+        }
         pace(listener.narrow());
         return this;
     }

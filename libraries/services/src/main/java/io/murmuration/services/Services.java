@@ -97,7 +97,9 @@ public final class Services implements Extension {
         settings = ServicesSettings.from(system.settings().config());
         membership = Membership.get(system);
         kv = Coordination.get(system).kv();
-        members = Members.of(membership);
+        // A client needs no members, but the instances of the settings wait for a join.
+        members =
+                Members.of(membership, isMember(system) || !settings.instances().isEmpty());
         external = new ExternalInstances(kv, members);
         CheckRunner runner = new Probes(settings.scripts(), system.dispatchers().lookup(Aside.CHECKS));
         registry = system.systemActorOf(
@@ -125,6 +127,10 @@ public final class Services implements Extension {
     @InternalApi
     public static Optional<Services> started(ActorSystem<?> system) {
         return system.hasExtension(Id.INSTANCE) ? Optional.of(get(system)) : Optional.empty();
+    }
+
+    private static boolean isMember(ActorSystem<?> system) {
+        return Coordination.get(system).settings().contacts().addresses().isEmpty();
     }
 
     /** Returns counters of this node's own instances. */
@@ -190,9 +196,7 @@ public final class Services implements Extension {
     /** Refuses an instance that is registered already. Returns what ends the reservation. */
     private AutoCloseable reserve(OwnInstance own) {
         ServiceDefinition definition = own.definition();
-        boolean member =
-                Coordination.get(system).settings().contacts().addresses().isEmpty();
-        String owner = member ? membership.view().self() : definition.address();
+        String owner = isMember(system) ? membership.view().self() : definition.address();
         String id = owner + ":" + (definition.id().isEmpty() ? definition.port() : definition.id());
         String key = definition.service() + "/" + id;
         if (open.putIfAbsent(key, own) != null) {
@@ -513,7 +517,7 @@ public final class Services implements Extension {
                         DnsServer.start(copy, own, bind, settings.dns().ttl().toSeconds());
                 dnsServer = server;
                 system.getWhenTerminated().thenRun(server::close);
-                if (Coordination.get(system).settings().contacts().addresses().isEmpty()) {
+                if (isMember(system)) {
                     members.whenJoined(copy::start);
                 } else {
                     copy.start();

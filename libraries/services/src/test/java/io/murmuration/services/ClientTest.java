@@ -3,16 +3,29 @@ package io.murmuration.services;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.ManualTime;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.MurmurationClient;
+import io.murmuration.membership.Membership;
+import io.murmuration.membership.MembershipSubscription;
+import io.murmuration.membership.member.MembershipView;
 import io.murmuration.services.api.Balancing;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A process that is no member uses the catalogue too. */
 class ClientTest {
@@ -51,6 +64,38 @@ class ClientTest {
             assertThat(get(services.find("billing")))
                     .as("after the client has ended")
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void aClientIsNotToldToJoinUnlessItsSettingsHaveInstances() {
+        String client = "murmuration.consensus.client.addresses = \"127.0.0.1:1\"\n";
+        assertThat(reminders(client)).isEmpty();
+        assertThat(reminders(client + "murmuration.services.instances.billing.port = 8080"))
+                .hasSize(1);
+        assertThat(reminders("")).hasSize(1);
+    }
+
+    private static List<ILoggingEvent> reminders(String settings) {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.membership.JoinReminder");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        ActorTestKit kit = ActorTestKit.create(ManualTime.config()
+                .withFallback(ConfigFactory.parseString("murmuration.consensus.role = client\n" + settings))
+                .withFallback(ConfigFactory.load()));
+        try {
+            Services.get(kit.system());
+            // Its answer comes after the listeners were taken.
+            TestProbe<MembershipView> view = kit.createTestProbe();
+            Membership.get(kit.system()).subscriptions().tell(new MembershipSubscription.GetView(view.getRef()));
+            view.receiveMessage(Duration.ofSeconds(60));
+            ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(6));
+            return List.copyOf(lines.list);
+        } finally {
+            logger.detachAppender(lines);
+            kit.shutdownTestKit();
         }
     }
 

@@ -20,10 +20,18 @@ public final class Members implements MembershipListener {
         this.view = view;
     }
 
-    /** Follows the members for as long as the node runs. */
-    public static Members of(Membership membership) {
+    /**
+     * Follows the members for as long as the node runs.
+     *
+     * @param needsJoin whether the node warns if it does not join
+     */
+    public static Members of(Membership membership, boolean needsJoin) {
         Members members = new Members(membership.view());
-        membership.listen(members, Runnable::run);
+        if (needsJoin) {
+            membership.listen(members, Runnable::run);
+        } else {
+            membership.listenIfJoined(members, Runnable::run);
+        }
         return members;
     }
 

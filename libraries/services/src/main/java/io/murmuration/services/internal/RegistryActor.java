@@ -103,7 +103,7 @@ public final class RegistryActor extends AbstractBehavior<RegistryActor.Command>
         this.counters = counters;
         sessionTtl = settings.sessionTtl();
         coordination = Coordination.get(context.getSystem());
-        members = Members.of(Membership.get(context.getSystem()));
+        members = Members.of(Membership.get(context.getSystem()), false);
         surroundings = Surroundings.of(context.getSystem());
         registry = new Registry(
                 new Registry.Settings(settings.damping(), settings.parallelChecks(), settings.writeInterval()),

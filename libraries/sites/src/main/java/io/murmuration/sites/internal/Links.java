@@ -52,7 +52,7 @@ public final class Links {
                     LinkSettings.ROOT);
             return;
         }
-        Members members = Members.of(Membership.get(system));
+        Members members = Members.of(Membership.get(system), true);
         members.whenJoined(() -> {
             Home home = new Home(coordination.kv(), members.view().self(), wallMillis(system));
             for (LinkSettings settings : links) {
