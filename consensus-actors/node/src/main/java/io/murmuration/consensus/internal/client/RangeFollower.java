@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.client;
 import io.murmuration.consensus.Coordination.Listening;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows a range of keys: reads it, watches it from the revision after that read, and reads it
@@ -19,6 +22,8 @@ public final class RangeFollower implements Listening {
 
     /** The longest pause before another read. */
     public static final Duration PAUSE = Duration.ofMillis(200);
+
+    private static final Logger LOG = LoggerFactory.getLogger(RangeFollower.class);
 
     /** What is kept of the range. Its methods are called one at a time, and must not block. */
     public interface Copy {
@@ -54,6 +59,7 @@ public final class RangeFollower implements Listening {
     private final KeyRange range;
     private final Copy copy;
     private volatile boolean closed;
+    private volatile boolean isDenied;
     private @Nullable Listening watch;
 
     /** Makes a follower that does nothing until {@link #start}. */
@@ -84,9 +90,16 @@ public final class RangeFollower implements Listening {
         }
         copy.read().whenComplete((revision, failure) -> {
             if (failure == null) {
+                isDenied = false;
                 follow(revision);
             } else if (!closed) {
-                goOnIf(copy.goesOnAfter(GroupClient.causeOf(failure)));
+                Throwable cause = GroupClient.causeOf(failure);
+                boolean goesOn = copy.goesOnAfter(cause);
+                if (goesOn && GroupClient.reasonOf(cause).reason() == Reason.PERMISSION_DENIED && !isDenied) {
+                    isDenied = true;
+                    LOG.warn("keys are not followed until the user has the right to: reason={}", cause.getMessage());
+                }
+                goOnIf(goesOn);
             }
         });
     }
