@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +56,13 @@ public record LockWait(LockEntry waiter, String name, LockEntry blocker) {
             String name = LockSpace.TREES.listed(waiter.names().get(0));
             return trees.blockers(waiter).map(blocker -> new LockWait(waiter, name, blocker));
         });
+    }
+
+    /** Returns a test of whether a request holds a lock on a tree that one of these waits for. */
+    public static Predicate<LockEntry> blocksAnyOf(List<LockEntry> waitersInTrees) {
+        TreeIndex trees = new TreeIndex();
+        waitersInTrees.forEach(trees::put);
+        return entry -> entry.space() == LockSpace.TREES && entry.isHeld() && trees.isAwaited(entry);
     }
 
     /**

@@ -280,6 +280,12 @@ final class TreeIndex {
                 : holders.stream().map(this::request);
     }
 
+    /** Says whether a request of another owner waits that this holder excludes. */
+    boolean isAwaited(LockEntry holder) {
+        return TreeSpot.against(holder).stream()
+                .anyMatch(spot -> firstOfAnother(waiting(spot, 0, Long.MAX_VALUE), holder) != null);
+    }
+
     /** Returns the tops of the trees in which a request waits. */
     Iterable<String> contended() {
         return contended.keySet();

@@ -194,7 +194,8 @@ export function chains(waits) {
       .sort((one, other) => (other.length > one.length) - (other.length < one.length))
       .map(({wait}) => {
         const {waiter, blocker, name} = wait;
-        const held = blocker.state === 'held' ? `which ${blocker.holder} holds` : `behind ${blocker.holder}`;
+        const at = blocker.mode.startsWith('tree-') && blocker.names[0] !== name ? ` at ${blocker.names[0]}` : '';
+        const held = (blocker.state === 'held' ? `which ${blocker.holder} holds` : `behind ${blocker.holder}`) + at;
         return `${waiter.holder} has waited for ${name} for `
             + `${duration(waiter.for_ms)}, ${held}${blocker.state === 'held' ? ` for ${duration(blocker.for_ms)}` : ''}.`;
       });

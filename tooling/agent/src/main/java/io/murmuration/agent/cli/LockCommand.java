@@ -211,6 +211,9 @@ final class LockCommand extends NodeCommandOptions {
         int ask(NodeClient client) {
             JsonNode answer = client.ask("GET", "/locks/waits");
             print(answer, Waits::lines);
+            if (!json() && answer.path("more").asBoolean()) {
+                note("the list is incomplete: too many wait");
+            }
             if (!json()
                     && answer.path("more_deadlocks").asBoolean()
                     && !answer.path("waits").isEmpty()) {
@@ -226,12 +229,20 @@ final class LockCommand extends NodeCommandOptions {
                 lines.add(holder(wait.path("waiter")) + " waits for lock "
                         + wait.path("name").asText()
                         + (blocker.path("token").asLong() == 0 ? ", queued behind " : ", held by ")
-                        + holder(blocker));
+                        + holder(blocker)
+                        + otherPath(blocker, wait.path("name").asText()));
             }
             for (JsonNode deadlock : answer.path("deadlocks")) {
                 lines.add("deadlock: " + deadlock.path("text").asText());
             }
             return lines;
+        }
+
+        /** In a tree, the blocker may have a path above or below that of the waiter. */
+        private static String otherPath(JsonNode blocker, String name) {
+            boolean differs = blocker.path("mode").asText().startsWith("tree-")
+                    && !names(blocker).equals(name);
+            return differs ? " at " + names(blocker) : "";
         }
     }
 

@@ -10,6 +10,8 @@ import io.murmuration.agent.node.NodeProcess;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Grant;
+import io.murmuration.consensus.api.LockMode;
 import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.management.internal.node.RunDirectory;
 import java.io.PrintWriter;
@@ -20,11 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code lock waits} against a real cluster of one node. */
+@Tag("slow")
 class LockWaitsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);
@@ -44,7 +49,7 @@ class LockWaitsTest {
     }
 
     @Test
-    void aDeadlockFollowsTheWaits(@TempDir Path folder) throws Exception {
+    void aDeadlockFollowsTheWaitsAndATreeShowsThePathOfTheBlocker(@TempDir Path folder) throws Exception {
         ConsensusOptions alone = new ConsensusOptions(null, true, 1, ANYWHERE, List.of());
         NodeOptions options = new NodeOptions(
                 "alpha", "waits", ANYWHERE, null, List.of(), Map.of(), "fast", null, false, null, alone);
@@ -70,6 +75,28 @@ class LockWaitsTest {
             JsonNode circle = new ObjectMapper().readTree(waits(node, true)).at("/deadlocks/0");
             assertThat(circle.path("length").asInt()).isEqualTo(2);
             assertThat(circle.path("steps").findValuesAsText("name")).containsExactly("b", "a");
+
+            // More holders than a list has waits, whose keys come before those of the waiter.
+            for (int owner = 0; owner < 20; owner++) {
+                Bytes name = Bytes.of("reader " + owner);
+                List<CompletionStage<Grant>> some = IntStream.range(0, 501)
+                        .mapToObj(path ->
+                                coordination.locks().submit(Acquire.tree("many/" + path, LockMode.SHARED, lease, name)))
+                        .toList();
+                for (CompletionStage<Grant> each : some) {
+                    get(each);
+                }
+            }
+            for (String path : List.of("tenant/7", "tenant", "tenant/8")) {
+                get(coordination
+                        .locks()
+                        .submit(Acquire.tree(path, LockMode.EXCLUSIVE, lease, Bytes.of(path))
+                                .from("shop")));
+            }
+            assertThat(waits(node, false).lines())
+                    .contains(
+                            "shop waits for lock tenant/, held by shop at tenant/7/",
+                            "shop waits for lock tenant/8/, queued behind shop at tenant/");
         } finally {
             node.leave();
             node.awaitEnd();

@@ -54,6 +54,17 @@ class TreeLocksTest {
     }
 
     @Test
+    void aLateRequestNamesTheWaiterAboveIt(Cluster cluster) {
+        Coordination node = cluster.node(1).coordination();
+        cluster.await(node.locks().tree("a/b").write().acquireAsync());
+        cluster.node(2).coordination().locks().tree("a").read().acquireAsync();
+        cluster.time().advance(SHORT);
+
+        assertThatThrownBy(() -> cluster.await(node.locks().tree("a/c").write().acquireAsync(SHORT)))
+                .hasMessageContaining("500 ms: node-2 waits for 'a', and later requests queue behind it");
+    }
+
+    @Test
     void aRequestThatClosesACircleThroughATreeAndANameFails(Cluster cluster) {
         Locks one = cluster.node(1).coordination().locks().as("one");
         Locks two = cluster.node(2).coordination().locks().as("two");

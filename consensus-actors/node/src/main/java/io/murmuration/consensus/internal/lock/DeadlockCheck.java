@@ -159,7 +159,8 @@ public final class DeadlockCheck {
 
     private static void log(Deadlock found) {
         LOG.warn(
-                "deadlock: circle={} advice=acquire locks in the same order everywhere, or together with Locks.all",
+                "deadlock: circle={} advice=acquire locks in the same order everywhere, or together:"
+                        + " names with Locks.all, paths of a tree with one path above them",
                 found.describe());
     }
 

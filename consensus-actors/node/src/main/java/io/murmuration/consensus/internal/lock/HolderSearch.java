@@ -11,10 +11,12 @@ import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.store.StoreCodec;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads who holds a lock, for the message to somebody who did not get it. */
 public final class HolderSearch {
@@ -48,48 +50,55 @@ public final class HolderSearch {
     }
 
     private static CompletionStage<String> holders(GroupClient client, Acquire wanted, String name) {
-        return held(
+        return requests(
                         client,
                         wanted,
                         Op.Range.of(LockKey.requests(wanted.space(), name)).withLimit(HOLDERS_MAX))
-                .thenApply(held -> describe(wanted, name, held));
+                .thenApply(found -> describe(
+                        wanted, name, found.stream().filter(LockEntry::isHeld).toList()));
     }
 
     /** Looks at each path above the wanted one, and at the first keys from it down. */
     private static CompletionStage<String> inTree(GroupClient client, Acquire wanted) {
         String path = wanted.names().get(0);
         KeyRange below = KeyRange.prefix(LockSpace.LOCKS.queue(LockSpace.TREES.listed(path)));
-        CompletionStage<String> all = inTree(client, wanted, Op.Range.of(below).withLimit(BELOW_MAX));
+        CompletionStage<List<LockEntry>> all =
+                requests(client, wanted, Op.Range.of(below).withLimit(BELOW_MAX));
         for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
             KeyRange above = LockKey.requests(LockSpace.TREES, path.substring(0, slash));
             // The user may have no right to it.
-            CompletionStage<String> one = inTree(
+            CompletionStage<List<LockEntry>> one = requests(
                             client, wanted, Op.Range.of(above).withLimit(HOLDERS_MAX))
-                    .exceptionally(refused -> "");
-            all = all.thenCombine(one, (first, second) -> first.isEmpty() ? second : first);
+                    .exceptionally(refused -> List.of());
+            all = all.thenCombine(
+                    one,
+                    (first, second) ->
+                            Stream.concat(first.stream(), second.stream()).toList());
         }
-        return all;
+        return all.thenApply(found -> found.stream()
+                .filter(other -> wanted.mode() == LockMode.EXCLUSIVE || other.mode() == LockMode.EXCLUSIVE)
+                .filter(other ->
+                        other.session() != wanted.session() || !other.owner().equals(wanted.owner()))
+                .min(Comparator.comparing((LockEntry other) -> !other.isHeld()).thenComparingLong(LockEntry::ticket))
+                .map(other -> other.isHeld()
+                        ? describe(wanted, other.names().get(0), List.of(other))
+                        : nodeOf(other) + " waits for '" + other.names().get(0)
+                                + "', and later requests queue behind it")
+                .orElse(""));
     }
 
-    private static CompletionStage<String> inTree(GroupClient client, Acquire wanted, Op.Range keys) {
-        return held(client, wanted, keys)
-                .thenApply(held -> held.stream()
-                        .filter(other -> wanted.mode() == LockMode.EXCLUSIVE || other.mode() == LockMode.EXCLUSIVE)
-                        .filter(other -> other.session() != wanted.session()
-                                || !other.owner().equals(wanted.owner()))
-                        .findFirst()
-                        .map(other -> describe(wanted, other.names().get(0), List.of(other)))
-                        .orElse(""));
-    }
-
-    private static CompletionStage<List<LockEntry>> held(GroupClient client, Acquire wanted, Op.Range keys) {
+    private static CompletionStage<List<LockEntry>> requests(GroupClient client, Acquire wanted, Op.Range keys) {
         return client.within(PATIENCE)
                 .query(ReadMode.LINEARIZABLE, () -> StoreCodec.encode(keys), StoreCodec::decodeRange)
                 .thenApply(found -> found.entries().stream()
                         .filter(entry -> LockKey.of(entry.key()) != null)
                         .map(LockEntry::of)
-                        .filter(entry -> entry.isHeld() && entry.space() == wanted.space())
+                        .filter(entry -> entry.space() == wanted.space())
                         .toList());
+    }
+
+    private static String nodeOf(LockEntry entry) {
+        return entry.node().isEmpty() ? "session " + Long.toHexString(entry.session()) : entry.node();
     }
 
     private static String describe(Acquire wanted, String name, List<LockEntry> held) {
@@ -101,9 +110,7 @@ public final class HolderSearch {
                 && held.stream().anyMatch(entry -> entry.session() == wanted.session());
         return "'" + name + "' is held by "
                 + held.stream()
-                        .map(entry ->
-                                (entry.node().isEmpty() ? "session " + Long.toHexString(entry.session()) : entry.node())
-                                        + " (token " + entry.token() + ")")
+                        .map(entry -> nodeOf(entry) + " (token " + entry.token() + ")")
                         .collect(Collectors.joining(", "))
                 + (ours ? SAME_SESSION : "");
     }

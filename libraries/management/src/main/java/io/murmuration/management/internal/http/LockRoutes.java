@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -122,7 +123,8 @@ final class LockRoutes {
     /** Lists the deadlocks, and who waits for whom, one lock after the other. */
     static Listing waits(ClusterStore store, Parameters query) throws InterruptedException {
         query.refuseOthers();
-        Pages pages = Pages.of(store, KeyRange.prefix(LockSpace.LOCKS.prefix()));
+        KeyRange all = KeyRange.prefix(LockSpace.LOCKS.prefix());
+        Pages pages = Pages.of(store, all);
         Deadlock.Found found = deadlocks(store);
         return new Listing(pages, json -> {
             json.writeArrayFieldStart("deadlocks");
@@ -137,12 +139,28 @@ final class LockRoutes {
             WaitWriter writer = new WaitWriter(json);
             pages.forEach(writer::add);
             writer.end();
-            writer.write(LockWait.inTrees(writer.ofTrees));
+            writer.write(inTrees(pages, all, writer.waitersInTrees));
             json.writeEndArray();
-            if (writer.left == 0 || writer.ofTrees.size() == MAX_WAITS) {
+            if (writer.left == 0 || writer.waitersInTrees.size() == MAX_WAITS) {
                 json.writeBooleanField("more", true);
             }
         });
+    }
+
+    /** Reads the keys once more, and keeps of the holders only those that somebody waits for. */
+    private static Stream<LockWait> inTrees(Pages pages, KeyRange all, List<LockEntry> waiters)
+            throws IOException, InterruptedException {
+        if (waiters.isEmpty()) {
+            return Stream.empty();
+        }
+        Predicate<LockEntry> blocks = LockWait.blocksAnyOf(waiters);
+        List<LockEntry> requests = new ArrayList<>(waiters);
+        pages.forEach(all, found -> {
+            if (requests.size() < waiters.size() + MAX_WAITS && LockKey.of(found.key()) != null) {
+                Optional.of(LockEntry.of(found)).filter(blocks).ifPresent(requests::add);
+            }
+        });
+        return LockWait.inTrees(requests);
     }
 
     /** A replica of an older release does not search, so there may be any. */
@@ -176,7 +194,7 @@ final class LockRoutes {
 
         private final JsonGenerator json;
         private final List<LockEntry> queue = new ArrayList<>();
-        private final List<LockEntry> ofTrees = new ArrayList<>();
+        private final List<LockEntry> waitersInTrees = new ArrayList<>();
         private String name = "";
         private int left = MAX_WAITS;
 
@@ -190,8 +208,9 @@ final class LockRoutes {
                 return;
             }
             if (key.space() == LockSpace.TREES) {
-                if (ofTrees.size() < MAX_WAITS) {
-                    ofTrees.add(LockEntry.of(found));
+                LockEntry entry = LockEntry.of(found);
+                if (!entry.isHeld() && waitersInTrees.size() < MAX_WAITS) {
+                    waitersInTrees.add(entry);
                 }
                 return;
             }

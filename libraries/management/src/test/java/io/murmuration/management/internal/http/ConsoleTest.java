@@ -214,6 +214,18 @@ class ConsoleTest extends InBrowser {
     }
 
     @Test
+    void aWaitInATreeNamesThePathOfTheHolder() {
+        Held below =
+                get(Coordination.get(service).locks().tree("shop/7").write().acquireAsync());
+        CompletionStage<Held> above =
+                Coordination.get(service).locks().tree("shop").read().acquireAsync();
+        open(store + "/console#locks");
+        await("holds at shop/7/");
+        below.close();
+        get(above).close();
+    }
+
+    @Test
     void manyDocumentsHavePages() {
         for (int first = 0; first < 240; first += 60) {
             get(Coordination.get(service)
