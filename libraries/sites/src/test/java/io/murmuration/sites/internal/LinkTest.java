@@ -27,7 +27,6 @@ import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -65,8 +65,8 @@ class LinkTest {
     private volatile Cluster west = Cluster.start(new ClusterSettings(3, 2, ""));
     private String more = "";
 
-    /** Answers in west's place, under its id. */
-    private volatile Optional<Coordination> oldImage = Optional.empty();
+    /** Chooses who gets a request in the place of the link's usual client. */
+    private volatile UnaryOperator<Coordination> asked = far -> far;
 
     private final AtomicInteger attempts = new AtomicInteger();
 
@@ -92,7 +92,7 @@ class LinkTest {
             attempts.incrementAndGet();
             Coordination far = west.node(3).coordination();
             return CompletableFuture.completedStage(new SourceSite(
-                    () -> oldImage.orElse(far).kv(),
+                    () -> asked.apply(far).kv(),
                     () -> far.admin().status().thenApply(status -> status.clusterId()),
                     () -> {}));
         });
@@ -323,7 +323,8 @@ class LinkTest {
         linkAll();
         try (Cluster old = Cluster.start(new ClusterSettings(1, 3, ""))) {
             old.await(kv(old).put("prices/tea", "old"));
-            oldImage = Optional.of(any(old).coordination());
+            Coordination image = any(old).coordination();
+            asked = far -> image;
             await("the old value", () -> {
                 old.time().advance(Duration.ofMillis(100));
                 return keys(east, "/_sites/west/prices/").equals(Map.of("tea", "old"));
@@ -332,31 +333,29 @@ class LinkTest {
     }
 
     @Test
-    void aBusySiteIsCopiedAlthoughItsHistoryIsShorterThanTheReading() {
-        more = "murmuration.sites.west.prefixes = "
-                + IntStream.range(100, 999).mapToObj(i -> "prices/" + i).toList();
+    void aSiteIsCopiedAlthoughItCompactsWhileItIsRead() {
+        more = "murmuration.sites.west.services = []";
+        west.await(kv(west).put("prices/gone", "v"));
+        west.await(kv(west).put("prices/stays", "v"));
+        west.faults().isolate(west.node(2));
+        west.leader();
+        // From its third request on, the link is as slow as the node that is cut off.
+        AtomicInteger requests = new AtomicInteger();
+        Coordination slow = west.node(2).coordination();
+        asked = far -> requests.incrementAndGet() < 3 ? far : slow;
         east.nodes().forEach(this::link);
-        List<Long> revisions = new ArrayList<>();
-        List<Integer> seen = new CopyOnWriteArrayList<>();
-        Sites.get(any(east).system())
-                .kv("west")
-                .watch(
-                        "prices/998",
-                        change ->
-                                seen.add(Integer.valueOf(change.entry().value().utf8())));
-        await("the first copy", () -> {
-            int step = revisions.size();
-            west.await(kv(west).delete("prices/100/" + (step - 1)));
-            west.await(kv(west).put("prices/100/" + step, "v"));
-            revisions.add(west.await(kv(west).put("prices/998", "" + step)));
-            if (step >= 3) {
-                west.await(kv(west).compact(revisions.get(step - 3)));
-            }
-            return state().filter(SiteState::complete).isPresent();
-        });
+        await("the slow request", () -> requests.get() >= 3);
+
+        west.await(kv(west).delete("prices/gone"));
+        west.await(kv(west).put("prices/tea", "1"));
+        long last = west.await(kv(west).put("prices/tea", "2"));
+        pass(Duration.ofMillis(500));
+        west.await(kv(west).compact(last));
+        assertThat(keys(east, "/_sites/west/")).as("before all is read").isEmpty();
+        west.faults().heal();
+
         awaitEqual();
         assertThat(attempts).hasValue(1);
-        assertThat(seen).isNotEmpty().isSorted();
     }
 
     @Test
