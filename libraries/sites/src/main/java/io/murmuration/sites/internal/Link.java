@@ -19,7 +19,7 @@ final class Link implements ElectionListener {
     /** After so many failures in a row another node tries, which may have a way to the site. */
     private static final int TRIES = 3;
 
-    /** A link that reads the site again and again in vain takes this much of the line in a second. */
+    /** Bytes in a second that a link takes which reads the site again and again in vain. */
     private static final long VAIN_BYTES = 128 << 10;
 
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);

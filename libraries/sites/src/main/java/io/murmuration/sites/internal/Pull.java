@@ -45,7 +45,7 @@ final class Pull {
     /** For a page of keys, and for watches that do not move although the site answers. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /** Each service takes a round trip. Prefixes are read one by one, as their pages may fill the line. */
+    /** Prefixes are read one by one, as their pages may fill the line. */
     private static final int SERVICES_AT_ONCE = 16;
 
     /** The site had this revision at that time, or later. */
@@ -73,7 +73,7 @@ final class Pull {
     private @Nullable Mark awaited;
     private boolean reachedIsNew;
 
-    /** Whether all is read, and the watches have caught up with it. No key goes back from then on. */
+    /** Whether all is read and the watches have caught up, so that no key goes back. */
     private boolean isLoaded;
 
     private boolean writing;

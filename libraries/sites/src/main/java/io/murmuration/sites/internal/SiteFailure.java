@@ -13,7 +13,7 @@ final class SiteFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    /** A client's advice for a lost majority. A link cannot tell that from a cut, where it does harm. */
+    /** A client's advice for a lost majority, which does harm if only the link is cut. */
     private static final String ADVICE = "the store has lost its majority: .*`(; )?";
 
     /** The site's advice to a caller without keys. A link does not use the keys of its node. */

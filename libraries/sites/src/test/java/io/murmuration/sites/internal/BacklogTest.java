@@ -68,8 +68,8 @@ class BacklogTest {
 
     @Test
     void aProblemSaysWhoseItIsAndAdvisesNoRecovery() {
-        String lost =
-                "the store has lost its majority: its only voter is gone (w1 does not answer). If they are gone for good, run `murmuration raft recover --force`; no answer from w:1";
+        String lost = "the store has lost its majority: its only voter is gone (w1 does not answer)."
+                + " If they are gone for good, run `murmuration raft recover --force`; no answer from w:1";
         assertThat(SiteFailure.problemOf(new SiteFailure("west", CoordinationException.refused(Reason.DEADLINE, lost))))
                 .isEqualTo("west is down or cut off: no answer from w:1");
         assertThat(SiteFailure.problemOf(
@@ -92,7 +92,8 @@ class BacklogTest {
         assertThat(Links.gaps(Map.of("bill", List.of("wset", "west")), links))
                 .containsExactly(
                         "murmuration.services.failover.bill names wset, but murmuration.sites has no such site",
-                        "murmuration.services.failover.bill names west, but murmuration.sites.west.services lacks bill");
+                        "murmuration.services.failover.bill names west,"
+                                + " but murmuration.sites.west.services lacks bill");
     }
 
     @Test

@@ -75,7 +75,7 @@ final class DnsAnswers {
         /** Returns the addresses of a host that an instance names; none if it has none. */
         CompletionStage<List<InetAddress>> addresses(String host);
 
-        /** Returns whether services may be missing, as of a site whose first copy is not complete. */
+        /** Returns whether it is of a site whose first copy is not complete. */
         default boolean isPartial() {
             return false;
         }
