@@ -46,7 +46,7 @@ public record Description(
         Refusal.require(!name.isEmpty(), "Missing service name");
         String id = fields.text("ID", CheckDefinition.NAME);
         id = id.isEmpty() ? name : id;
-        Refusal.require(StandardCharsets.UTF_8.newEncoder().canEncode(id), "Invalid service id");
+
         String address = fields.text("Address", CheckDefinition.NAME);
         Refusal.require(!Set.of("0.0.0.0", "::", "[::]").contains(address), "Invalid service address");
         ServiceDefinition definition;

@@ -88,7 +88,7 @@ public final class Sweep {
         return thread.take(kv.find(Op.Range.of(absent), ReadMode.LINEARIZABLE)).thenCompose(read -> {
             KeyValue since = read.first().orElse(null);
             if (view.isMember(name)) {
-                return since == null ? PortThread.done() : commit(Txn.of(delete(KeyRange.single(absent))));
+                return since == null ? PortThread.done() : commit(Txn.of(delete(absent)));
             } else if (since == null) {
                 return commit(Txn.onlyIf(
                         Compare.absent(absent), Op.put(absent, Bytes.of(Long.toString(wallMillis.getAsLong())))));
@@ -100,22 +100,34 @@ public final class Sweep {
             view.marks().stream()
                     .filter(mark ->
                             Maintenances.isOf(name, mark) && view.reasonOf(mark).startsWith(CatalogView.OF_NODE))
-                    .forEach(mark -> marks.put(mark, delete(KeyRange.single(mark))));
+                    .forEach(mark -> marks.put(mark, delete(mark)));
             return Maintenances.write(kv, thread, view, still, marks)
-                    .thenCompose(done -> commit(Txn.onlyIf(
-                            still,
-                            delete(KeyRange.prefix(ConsulKeys.registration(name, ""))),
-                            delete(KeyRange.single(ConsulKeys.maintenance(name))),
-                            delete(KeyRange.single(absent)))));
+                    .thenCompose(done -> registrations(ConsulKeys.registration(name, ""), still))
+                    .thenCompose(
+                            done -> commit(Txn.onlyIf(still, delete(ConsulKeys.maintenance(name)), delete(absent))));
         });
+    }
+
+    /** Deletes the keys below a prefix, while a guard holds. */
+    private CompletionStage<Void> registrations(Bytes prefix, Compare guard) {
+        return first(PAGE, prefix, prefix)
+                .thenCompose(page -> page.isEmpty()
+                        ? PortThread.done()
+                        : thread.take(kv.commitConsul(new Txn(
+                                        List.of(guard),
+                                        page.stream()
+                                                .map(entry -> delete(entry.key()))
+                                                .toList(),
+                                        List.of())))
+                                .thenCompose(result ->
+                                        result.succeeded() ? registrations(prefix, guard) : PortThread.done()));
     }
 
     /** Says that a node is there, before it reads its registrations. */
     public CompletionStage<Void> returned(String name) {
         Bytes absent = ConsulKeys.ABSENT.concat(Bytes.of(name));
         return thread.take(kv.find(Op.Range.of(absent), ReadMode.LINEARIZABLE))
-                .thenCompose(read ->
-                        read.entries().isEmpty() ? PortThread.done() : commit(Txn.of(delete(KeyRange.single(absent)))));
+                .thenCompose(read -> read.entries().isEmpty() ? PortThread.done() : commit(Txn.of(delete(absent))));
     }
 
     private CompletionStage<Void> flags(Bytes from) {
@@ -135,12 +147,11 @@ public final class Sweep {
                                 .isPresent()
                         ? PortThread.done()
                         : commit(Txn.onlyIf(
-                                Compare.unchangedSince(flags.key(), flags.modRevision()),
-                                delete(KeyRange.single(flags.key())))));
+                                Compare.unchangedSince(flags.key(), flags.modRevision()), delete(flags.key()))));
     }
 
-    private static Op delete(KeyRange range) {
-        return new Op.Delete(range, false);
+    private static Op delete(Bytes key) {
+        return new Op.Delete(KeyRange.single(key), false);
     }
 
     private CompletionStage<Void> commit(Txn txn) {

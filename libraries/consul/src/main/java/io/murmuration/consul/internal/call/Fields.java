@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,8 @@ import java.util.stream.Stream;
  * not count, and null stands for a missing field. A value of another type is refused.
  */
 public final class Fields {
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+
     private final Map<String, JsonNode> values = new LinkedHashMap<>();
 
     /** The names as they were written, of the fields that nobody has read yet. */
@@ -44,8 +47,11 @@ public final class Fields {
         return value;
     }
 
+    /** Returns a text. As in Consul, half of a surrogate pair becomes the replacement character. */
     public String text(String name) {
-        return value(name, JsonNode::isTextual, "a string").asText();
+        return LONE_SURROGATE
+                .matcher(value(name, JsonNode::isTextual, "a string").asText())
+                .replaceAll("\uFFFD");
     }
 
     /** Returns a text of at most so many characters. */

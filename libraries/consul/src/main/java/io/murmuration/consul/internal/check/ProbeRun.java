@@ -40,21 +40,26 @@ import javax.net.ssl.SSLParameters;
 /**
  * One run of a check. Its output has nothing of the answer but the status. For the port's thread.
  */
-final class ProbeRun {
+public final class ProbeRun {
 
     private static final int TOO_MANY_REQUESTS = 429;
 
-    final CompletableFuture<CheckOutcome> outcome = new CompletableFuture<>();
-
+    private final CompletableFuture<CheckOutcome> outcome;
     private final EventLoopGroup loop;
     private final Probe probe;
 
-    ProbeRun(EventLoopGroup loop, Probe probe) {
+    private ProbeRun(EventLoopGroup loop, Probe probe, CompletableFuture<CheckOutcome> outcome) {
         this.loop = loop;
         this.probe = probe;
+        this.outcome = outcome;
     }
 
-    void fail(String why) {
+    /** Returns what runs checks on this loop, whose only thread is that of the port. */
+    public static Prober.Connector on(EventLoopGroup loop) {
+        return (probe, addresses, outcome) -> new ProbeRun(loop, probe, outcome).connect(addresses);
+    }
+
+    private void fail(String why) {
         end(Health.CRITICAL, why);
     }
 
@@ -63,10 +68,7 @@ final class ProbeRun {
     }
 
     /** Connects to the first of these addresses that accepts. */
-    void connect(List<InetAddress> addresses) {
-        if (addresses.isEmpty()) {
-            fail("the name " + probe.host() + " is unknown");
-        }
+    private void connect(List<InetAddress> addresses) {
         if (outcome.isDone()) {
             return;
         }

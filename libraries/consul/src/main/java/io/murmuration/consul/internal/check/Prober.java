@@ -2,11 +2,13 @@ package io.murmuration.consul.internal.check;
 
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
-import io.netty.channel.EventLoopGroup;
+import io.murmuration.services.api.Health;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -16,15 +18,22 @@ public final class Prober {
 
     private static final int AT_ONCE = 256;
 
-    private final EventLoopGroup loop;
+    /** Does the work of one run on the network. */
+    @FunctionalInterface
+    public interface Connector {
+
+        /** Completes the outcome, and gives up when somebody else has completed it. */
+        void run(Probe probe, List<InetAddress> addresses, CompletableFuture<CheckOutcome> outcome);
+    }
+
+    private final Connector connector;
     private final PortThread thread;
     private final Targets targets;
     private final Queue<Runnable> late = new ArrayDeque<>();
     private int running;
 
-    /** @param loop whose only thread is that of the port */
-    public Prober(EventLoopGroup loop, PortThread thread, Targets targets) {
-        this.loop = loop;
+    public Prober(Connector connector, PortThread thread, Targets targets) {
+        this.connector = connector;
         this.thread = thread;
         this.targets = targets;
     }
@@ -66,16 +75,23 @@ public final class Prober {
     }
 
     private CompletionStage<CheckOutcome> attempt(Probe probe, InetAddress client) {
-        ProbeRun run = new ProbeRun(loop, probe);
+        CompletableFuture<CheckOutcome> outcome = new CompletableFuture<>();
+        Consumer<String> fail = why -> outcome.complete(new CheckOutcome(Health.CRITICAL, probe.shown() + ": " + why));
         Runnable callOff = thread.after(
                 probe.timeout(),
-                () -> run.fail("no answer within " + probe.timeout().toMillis() + " ms"));
+                () -> fail.accept("no answer within " + probe.timeout().toMillis() + " ms"));
         thread.take(targets.allowed(probe.host(), client))
-                .thenAccept(run::connect)
+                .thenAccept(addresses -> {
+                    if (addresses.isEmpty()) {
+                        fail.accept("the name " + probe.host() + " is unknown");
+                    } else {
+                        connector.run(probe, addresses, outcome);
+                    }
+                })
                 .exceptionally(failure -> {
-                    run.fail(String.valueOf(GroupClient.causeOf(failure).getMessage()));
+                    fail.accept(String.valueOf(GroupClient.causeOf(failure).getMessage()));
                     return null;
                 });
-        return run.outcome.whenComplete((outcome, failure) -> callOff.run());
+        return outcome.whenComplete((ended, failure) -> callOff.run());
     }
 }

@@ -1,34 +1,14 @@
 package io.murmuration.consul.internal.port;
 
 import akka.actor.typed.ActorSystem;
-import io.murmuration.consensus.Coordination;
-import io.murmuration.consensus.Kv;
-import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.transport.Aside;
-import io.murmuration.consul.internal.agent.Agent;
-import io.murmuration.consul.internal.agent.Maintenances;
-import io.murmuration.consul.internal.agent.Sweep;
-import io.murmuration.consul.internal.api.AgentRoutes;
-import io.murmuration.consul.internal.api.CatalogRoutes;
-import io.murmuration.consul.internal.api.Routes;
-import io.murmuration.consul.internal.api.StatusRoutes;
-import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.PortThread;
-import io.murmuration.consul.internal.call.Refusal;
-import io.murmuration.consul.internal.call.Request;
-import io.murmuration.consul.internal.catalog.CatalogView;
-import io.murmuration.consul.internal.catalog.Datacenters;
+import io.murmuration.consul.internal.check.ProbeRun;
 import io.murmuration.consul.internal.check.Prober;
 import io.murmuration.consul.internal.check.Targets;
 import io.murmuration.consul.internal.http.Listener;
-import io.murmuration.consul.internal.kv.KvRoutes;
-import io.murmuration.consul.internal.rights.Senders;
 import io.murmuration.membership.SecuritySettings;
-import io.murmuration.membership.Surroundings;
-import io.murmuration.security.LiveKeys;
-import io.murmuration.services.Services;
-import io.murmuration.services.internal.ConsulFigures;
-import io.murmuration.services.internal.Members;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -36,210 +16,50 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * An open port. It starts a node that nothing else has started: at the first request, or else after
- * a pause, in which an application may set its parts up and start the node itself. All but {@link
- * #open} and {@link #close} is for the port's thread.
- */
+/** A server behind a socket, on a thread of their own. Thread-safe. */
 public final class Port {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Port.class);
-    private static final Duration PAUSE = Duration.ofSeconds(5);
-    private static final Duration TICK = Duration.ofSeconds(1);
-    private static final Duration SWEEP = Duration.ofHours(1);
-
-    /** A request waits so long for the registrations of this node. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
-
-    private final ActorSystem<?> system;
-    private final EventLoopGroup loop;
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("murmuration-consul", true), NioIoHandler.newFactory());
     private final PortThread thread;
-    private final Members members;
-    private final CatalogView view;
-    private final Datacenters datacenters;
-    private final Prober prober;
-    private final Agent agent;
-    private final Maintenances maintenances;
-    private final Sweep sweep;
-    private final Senders senders;
-    private final StatusRoutes status;
-    private final KvRoutes kvRoutes;
-    private final Routes routes;
+    private final Server server;
     private final Listener listener;
 
-    /** The requests that wait for the registrations of this node. */
-    private final Set<Runnable> early = new LinkedHashSet<>();
-
-    /** Why the registrations of this node are not restored yet; empty if they are. */
-    private String waitsFor = "this node has not joined a cluster yet";
-
-    private boolean hasBegun;
-    private boolean isClosed;
-    private long requests;
-    private long failed;
-
     public Port(ActorSystem<?> system, PortSettings settings) {
-        this.system = system;
-        Coordination coordination = Coordination.get(system);
-        Services services = Services.get(system);
-        Kv kv = coordination.kv();
-        LiveKeys keys = SecuritySettings.from(system.settings().config()).keys();
-        loop = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("murmuration-consul", true), NioIoHandler.newFactory());
-        thread = new PortThread(loop.next(), kv.timing());
-        members = services.members();
-        view = new CatalogView(kv, thread, settings.datacenter(), members);
-        datacenters = new Datacenters(kv, thread, settings.datacenter(), view);
-        prober = new Prober(
-                loop,
-                thread,
-                new Targets(
-                        settings.checkNetworks(),
-                        InetAddress::getAllByName,
-                        system.dispatchers().lookup(Aside.CHECKS)));
-        agent = new Agent(kv, services, thread, prober, view);
-        maintenances = new Maintenances(kv, services, thread, view);
-        LongSupplier wallMicros = Surroundings.of(system).wallMicros();
-        sweep = new Sweep(kv, thread, view, () -> wallMicros.getAsLong() / 1_000);
-        senders = new Senders(coordination, thread, keys);
-        status = new StatusRoutes(coordination, thread, datacenters);
-        kvRoutes = new KvRoutes(kv, thread, datacenters, settings.memoryBytes() / 4);
-        routes = new Routes(
-                senders,
-                status,
-                new CatalogRoutes(datacenters),
-                new AgentRoutes(agent, maintenances, view, members, this::restored),
-                kvRoutes);
+        thread = new PortThread(loop.next(), Timing.of(system));
+        Targets targets = new Targets(
+                settings.checkNetworks(),
+                InetAddress::getAllByName,
+                system.dispatchers().lookup(Aside.CHECKS));
+        server = new Server(system, settings, thread, new Prober(ProbeRun.on(loop), thread, targets));
         listener = new Listener(
-                thread, this::answer, new Listener.Bounds(settings.connections(), settings.memoryBytes()), keys);
+                thread,
+                server::answer,
+                new Listener.Bounds(settings.connections(), settings.memoryBytes()),
+                SecuritySettings.from(system.settings().config()).keys());
     }
 
     /** Binds the address, waits for that, and returns it. */
     public InetSocketAddress open(InetSocketAddress bind) throws IOException {
-        InetSocketAddress address;
         try {
-            address = listener.open(loop, bind);
+            InetSocketAddress address = listener.open(loop, bind);
+            thread.execute(() -> server.start(listener::connections));
+            return address;
         } catch (IOException e) {
             endThread();
             throw e;
-        }
-        thread.execute(this::tick);
-        thread.after(PAUSE, this::begin);
-        members.whenJoined(() -> thread.execute(() -> {
-            begin();
-            waitsFor = "the store has not answered yet";
-            restore();
-        }));
-        return address;
-    }
-
-    private void begin() {
-        if (!hasBegun && !isClosed) {
-            hasBegun = true;
-            view.start(maintenances::viewChanged);
-            datacenters.start();
-            status.start();
-        }
-    }
-
-    private void restore() {
-        if (isClosed) {
-            return;
-        }
-        sweep.returned(agent.node())
-                .thenCompose(said -> view.ready())
-                .thenCompose(read -> agent.restore())
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        waitsFor = "";
-                        List.copyOf(early).forEach(Runnable::run);
-                        maintenances.viewChanged();
-                        thread.after(SWEEP, this::sweep);
-                    } else {
-                        waitsFor = String.valueOf(GroupClient.causeOf(failure).getMessage());
-                        thread.after(TICK, this::restore);
-                    }
-                });
-    }
-
-    private CompletionStage<Void> restored() {
-        if (waitsFor.isEmpty()) {
-            return PortThread.done();
-        }
-        CompletableFuture<Void> restored = new CompletableFuture<>();
-        Runnable wake = () -> restored.complete(null);
-        early.add(wake);
-        return thread.within(PATIENCE, restored).thenAccept(inTime -> {
-            early.remove(wake);
-            if (!inTime) {
-                throw new Refusal(500, "No cluster leader: " + waitsFor);
-            }
-        });
-    }
-
-    private void sweep() {
-        sweep.run().whenComplete((done, failure) -> {
-            if (failure != null && !isClosed) {
-                LOG.warn(
-                        "unused keys of Consul's port not deleted this hour: {}",
-                        GroupClient.causeOf(failure).getMessage());
-            }
-            thread.after(SWEEP, this::sweep);
-        });
-    }
-
-    private CompletionStage<Answer> answer(Request request) {
-        begin();
-        requests++;
-        return PortThread.done().thenCompose(now -> routes.answer(request)).exceptionally(failure -> {
-            Answer answer = Answer.failed(failure);
-            failed += answer.status() == 500 ? 1 : 0;
-            return answer;
-        });
-    }
-
-    private void tick() {
-        if (!isClosed) {
-            new ConsulFigures(
-                            waitsFor.isEmpty() ? status.whyNoContact() : waitsFor,
-                            listener.connections(),
-                            datacenters.waiting() + kvRoutes.waiting(),
-                            agent.size(),
-                            prober.late(),
-                            requests,
-                            failed)
-                    .report(system);
-            thread.after(TICK, this::tick);
         }
     }
 
     /** Answers the queries that wait, and closes the port. */
     public CompletionStage<?> close() {
         return PortThread.done()
-                .thenComposeAsync(
-                        now -> {
-                            isClosed = true;
-                            ConsulFigures.notOpen("the node stops").report(system);
-                            agent.close();
-                            status.close();
-                            return listener.close();
-                        },
-                        thread)
+                .thenComposeAsync(now -> listener.close(), thread)
                 .whenComplete((closed, failure) -> {
-                    view.close();
-                    datacenters.close();
-                    senders.close();
+                    server.close();
                     endThread();
                 });
     }
