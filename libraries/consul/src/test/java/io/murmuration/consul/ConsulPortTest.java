@@ -109,9 +109,8 @@ class ConsulPortTest {
     void requestsOfAConnectionAreAnsweredInOrderAndBadOnesAreRefused() throws IOException {
         start("");
 
-        assertThat(
-                        exchange(
-                                "PUT /v1/kv/a+%C3%BC HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n3\r\none\r\n0\r\n\r\nGET /v1/kv/?keys HTTP/1.1\r\n\r\n"))
+        String chunked = "PUT /v1/kv/a+%C3%BC HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n3\r\none\r\n0\r\n\r\n";
+        assertThat(exchange(chunked + "GET /v1/kv/?keys HTTP/1.1\r\n\r\n"))
                 .containsSubsequence("200 OK", "true", "200 OK", "[\"a+ü\"]");
         assertThat(exchange("PUT /v1/kv/b HTTP/1.1\r\nContent-Length: 524289\r\n\r\n"))
                 .startsWith("HTTP/1.1 413");

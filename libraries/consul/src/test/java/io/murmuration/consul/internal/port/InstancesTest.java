@@ -175,8 +175,8 @@ class InstancesTest {
 
     @Test
     void aCheckCountsItsResultsAndANewOutputAloneWakesNobodyForAMinute() {
-        one.register(
-                "{'Name':'web','Check':{'HTTP':'http://127.0.0.1/','Interval':'5s','Timeout':'1s','FailuresBeforeCritical':3}}");
+        one.register("{'Name':'web','Check':{'HTTP':'http://127.0.0.1/','Interval':'5s','Timeout':'1s',"
+                + "'FailuresBeforeCritical':3}}");
         pass(1);
         CompletableFuture<TestPort.Reply> query = two.block("health/service/web?passing");
         pass(30);
@@ -262,7 +262,8 @@ class InstancesTest {
                         "{'Name':'a','Check':{'HTTP':'http://localhost'}}",
                         "{'Name':'a','Check':{'HTTP':'file:///x','Interval':'1s'}}",
                         "{'Name':'a','Check':{'TTL':'1s','CheckID':'service:web'}}",
-                        "{'Name':'a','Check':{'HTTP':'http://127.0.0.1','Interval':'1s','Header':{'A':['b\\r\\nC: d']}}}",
+                        "{'Name':'a','Check':{'HTTP':'http://127.0.0.1','Interval':'1s',"
+                                + "'Header':{'A':['b\\r\\nC: d']}}}",
                         "{'Name':'java','ID':'taken'}"))
                 .allSatisfy(body -> assertThat(status.apply(body)).as(body).isEqualTo(400));
         assertThat(List.of(
