@@ -10,6 +10,7 @@ import io.murmuration.management.internal.node.MetricSource;
 import io.murmuration.management.internal.node.NodeEndpoint;
 import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.MembershipSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -104,10 +105,8 @@ public final class Management implements Extension {
         }
         List<String> hosts = new ArrayList<>(settings.origins());
         hosts.add(settings.bindHost());
-        String advertised = membership.settings().network().advertiseHost();
-        if (!advertised.isEmpty()) {
-            hosts.add(advertised);
-        }
+        MembershipSettings.Network gossip = membership.settings().network();
+        hosts.add(gossip.advertiseHost().isEmpty() ? gossip.bindHost() : gossip.advertiseHost());
         return ManagementApi.Settings.at(bind, settings.anyPort(), hosts).with(ConsoleMode.named(settings.console()));
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.agent.cli;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.murmuration.agent.node.ConsensusOptions;
 import io.murmuration.agent.node.NodeLog;
@@ -17,6 +18,7 @@ import io.murmuration.security.LiveKeys;
 import io.murmuration.security.key.Keys;
 import io.murmuration.security.key.Subject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -255,7 +257,7 @@ final class NodeCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Takes from the keys what the command line does not say. */
+    /** Takes from the keys what neither the command line nor the settings say. */
     private void applyKeys() {
         if (keys == null) {
             return;
@@ -273,15 +275,54 @@ final class NodeCommand implements Callable<Integer> {
                 certified = own.subject();
                 name = name == null ? certified.name() : name;
             }
+            Config said = NodeOptions.consensusOf(config);
             if (data == null && !memory && !client && !isTransient && name != null) {
-                data = Path.of(name + ".data");
+                data = usualData(Path.of(name + ".data"), said);
             }
-            if (expect == null && !client && initialMembers.isEmpty() && own.voters() > 0) {
+            boolean isSaid = said.hasPath("expect") || said.hasPath("initial-members") || says(said, "role", "client");
+            if (expect == null && !client && initialMembers.isEmpty() && own.voters() > 0 && !isSaid) {
                 expect = own.voters();
             }
+        } catch (ConfigException e) {
+            throw refusal(e);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /**
+     * Returns the directory of a node with keys; null if the settings say where its data is.
+     * Earlier releases took the usual one in any case, so a node that has it keeps it.
+     */
+    private @Nullable Path usualData(Path usual, Config said) {
+        String named = said.hasPath("data-dir") ? said.getString("data-dir") : "";
+        if (!Files.isDirectory(usual)) {
+            boolean isSaid = !named.isEmpty()
+                    || says(said, "storage", "memory")
+                    || says(said, "role", "client")
+                    || (said.hasPath("transient") && said.getBoolean("transient"));
+            return isSaid ? null : usual;
+        }
+        if (!named.isEmpty()
+                && !Path.of(named)
+                        .toAbsolutePath()
+                        .normalize()
+                        .equals(usual.toAbsolutePath().normalize())) {
+            spec.commandLine()
+                    .getErr()
+                    .println("this node uses " + usual + ", which exists, and not the data-dir of its settings, "
+                            + named + ": choose with --data DIR");
+        }
+        return usual;
+    }
+
+    private static boolean says(Config said, String key, String value) {
+        return said.hasPath(key) && said.getString(key).equals(value);
+    }
+
+    private static CommandFailure refusal(ConfigException e) {
+        String what = e instanceof ConfigException.IO ? "--config cannot be read: " : "invalid setting: ";
+        return new CommandFailure(ExitCode.USAGE, what + e.getMessage(), e);
     }
 
     private ConsensusOptions consensusOptions() {
@@ -329,10 +370,8 @@ final class NodeCommand implements Callable<Integer> {
                             consul,
                             consulDatacenter),
                     directory);
-        } catch (ConfigException.IO e) {
-            throw new CommandFailure(ExitCode.USAGE, "--config cannot be read: " + e.getMessage(), e);
         } catch (ConfigException e) {
-            throw new CommandFailure(ExitCode.USAGE, "invalid setting: " + e.getMessage(), e);
+            throw refusal(e);
         } catch (IllegalArgumentException | JoinRefusedException | IllegalStateException | IOException e) {
             int code = e instanceof IllegalArgumentException ? ExitCode.USAGE : ExitCode.FAILED;
             String message = String.valueOf(e.getMessage());

@@ -104,7 +104,25 @@ public record NodeOptions(
         return config(ConfigFactory.empty(), ConfigFactory.empty());
     }
 
-    /** The same with further options, and with defaults that the settings file overrides. */
+    /**
+     * Returns what a settings file and the system properties say about consensus, without defaults.
+     */
+    public static Config consensusOf(@Nullable Path file) {
+        Config user = file == null ? ConfigFactory.empty() : SettingsFile.read(file);
+        Config given = ConfigFactory.defaultOverrides().withFallback(user);
+        Config known =
+                given.withFallback(ConfigFactory.defaultReferenceUnresolved()).resolve();
+        Config said = ConfigFactory.empty();
+        for (String key : List.of("role", "storage", "transient", "data-dir", "expect", "initial-members")) {
+            said = isDefault(known, key) ? said : said.withValue(key, known.getValue(CONSENSUS + key));
+        }
+        return said;
+    }
+
+    /**
+     * Returns the whole configuration with further options, and with defaults that the settings
+     * file overrides.
+     */
     Config config(Config further, Config defaults) {
         Map<String, Object> settings = new TreeMap<>();
         put(settings, "name", name);

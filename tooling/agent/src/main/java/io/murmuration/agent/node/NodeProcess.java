@@ -17,6 +17,7 @@ import io.murmuration.management.internal.node.RunFile;
 import io.murmuration.membership.JoinRefusedException;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipListener;
+import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
@@ -134,7 +135,7 @@ public final class NodeProcess {
         NodeProcess process = new NodeProcess(config);
         @Nullable NodeEndpoint endpoint = null;
         try {
-            endpoint = process.serve(http, options);
+            endpoint = process.serve(http);
             // Before the node joins: a port that is taken does not concern the cluster.
             process.etcd = etcd == null ? null : etcd.open(process.system);
             process.zookeeper = ZooKeeperEndpoint.PORT.open(process.system);
@@ -159,7 +160,7 @@ public final class NodeProcess {
 
     private static void refuseOpenEndpoint(Http http, NodeOptions options) throws IOException {
         if (!options.insecure()
-                && options.keys() == null
+                && SecuritySettings.from(options.config()).keys() == null
                 && !BindErrors.resolve("--http", http.at().host()).isLoopbackAddress()) {
             throw new IllegalArgumentException("--http " + http.at() + " is reachable from other machines, and any of "
                     + "them could stop this node: add --insecure to allow that");
@@ -176,13 +177,12 @@ public final class NodeProcess {
         }
     }
 
-    private NodeEndpoint serve(Http http, NodeOptions options) throws IOException {
+    private NodeEndpoint serve(Http http) throws IOException {
         ManagementSettings settings = ManagementSettings.from(system.settings().config());
         List<String> hosts = new ArrayList<>(settings.origins());
         hosts.add(http.at().host());
-        if (options.advertise() != null) {
-            hosts.add(options.advertise().host());
-        }
+        MembershipSettings.Network gossip = membership.settings().network();
+        hosts.add(gossip.advertiseHost().isEmpty() ? gossip.bindHost() : gossip.advertiseHost());
         InetSocketAddress bind = new InetSocketAddress(
                 BindErrors.resolve("--http", http.at().host()), http.at().port());
         return NodeEndpoint.start(

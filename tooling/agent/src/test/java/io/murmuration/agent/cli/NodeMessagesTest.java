@@ -10,10 +10,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +76,25 @@ class NodeMessagesTest {
         assertThat(start(all.toArray(String[]::new)).lines().findFirst().orElseThrow())
                 .contains(setting)
                 .contains(cause);
+    }
+
+    @Test
+    @Tag("slow")
+    @Timeout(120)
+    void keysAndASettingsFileWorkTogether() throws IOException {
+        Murmuration.commandLine()
+                .setOut(new PrintWriter(new StringWriter()))
+                .execute("keys", "shop", "alpha=127.0.0.1", "--out", folder.toString());
+        String keys = folder.resolve("alpha.keys").toString();
+        Path noFolder = Files.writeString(folder.resolve("no-folder"), "");
+        String settings = "murmuration { consensus.data-dir = \"" + noFolder + "\", security.keys = \"" + keys + "\" }";
+        String file = Files.writeString(folder.resolve("node.conf"), settings).toString();
+        String any = "127.0.0.1:0";
+
+        assertThat(start("--keys", keys, "--config", file, "--bind", any, "--raft", any, "--http", any))
+                .contains(noFolder.toString());
+        assertThat(start("--config", file, "--bind", any, "--raft", any, "--http", "0.0.0.0:0"))
+                .contains(noFolder.toString());
     }
 
     @Test

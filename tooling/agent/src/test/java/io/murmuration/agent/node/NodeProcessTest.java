@@ -83,6 +83,26 @@ class NodeProcessTest {
     }
 
     @Test
+    void theEndpointAnswersToTheNameThatTheSettingsAdvertise() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("node.conf"), "murmuration.membership.advertise.host = alpha.localhost");
+        NodeOptions options = new NodeOptions(
+                "alpha", "one", ANYWHERE, null, List.of(), Map.of(), "fast", null, true, file, ConsensusOptions.NONE);
+        NodeProcess node = NodeProcess.start(options, ANY_HTTP, new RunDirectory(folder));
+        int port = URI.create(node.run().http()).getPort();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            String request = "GET /members HTTP/1.0\r\nHost: alpha.localhost:" + port + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 200");
+        } finally {
+            node.leave();
+            node.awaitEnd();
+        }
+    }
+
+    @Test
     void aNodeOfAnotherClusterIsRefusedAndLeavesNoRunFile() throws IOException {
         RunDirectory directory = new RunDirectory(folder);
         NodeProcess node = NodeProcess.start(options("alpha", "one", List.of()), ANY_HTTP, directory);
