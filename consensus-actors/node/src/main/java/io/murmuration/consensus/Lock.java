@@ -215,7 +215,7 @@ public final class Lock {
                                 .map(steps -> late + ": deadlock: " + steps)
                                 .orElse(text))
                 .thenAccept(text ->
-                        client.run(() -> outcomes.failed(CoordinationException.refused(Reason.DEADLINE, text)))));
+                        client.run(() -> outcomes.giveUp(CoordinationException.refused(Reason.DEADLINE, text)))));
     }
 
     private static void whenOver(CompletionStage<?> result, Consumer<@Nullable Throwable> then) {
@@ -275,6 +275,14 @@ public final class Lock {
             if (!LockOwner.within(flow, () -> complete(granted))) {
                 granted.close();
             }
+        }
+
+        /** Withdraws the request before its caller learns of it and makes the next one. */
+        void giveUp(CoordinationException why) {
+            if (call != null) {
+                call.withdraw(why);
+            }
+            failed(why);
         }
 
         @Override

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Locks;
+import io.murmuration.consensus.ReadWriteLock;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +65,24 @@ class TreeLocksTest {
 
         assertThatThrownBy(() -> cluster.await(node.locks().tree("a/c").write().acquireAsync(SHORT)))
                 .hasMessageContaining("500 ms: node-2 waits for 'a', and later requests queue behind it");
+    }
+
+    @Test
+    void aRequestThatWasGivenUpIsNotInTheWayOfItsOwner(Cluster cluster) {
+        Node node = cluster.follower();
+        Locks locks = node.coordination().locks();
+        for (ReadWriteLock lock : List.of(locks.tree("a/b"), locks.readWrite("a"))) {
+            cluster.await(cluster.await(lock.read().acquireAsync()).release());
+            cluster.faults().isolate(node);
+            assertThatThrownBy(() -> cluster.await(lock.read().acquireAsync(SHORT)))
+                    .hasMessageContaining("within 500 ms");
+            CompletionStage<Held> write = lock.write().acquireAsync();
+            cluster.time().advance(SHORT);
+            cluster.faults().heal();
+
+            cluster.await(cluster.await(write).release());
+            assertThat(cluster.await(locks.list())).isEmpty();
+        }
     }
 
     @Test

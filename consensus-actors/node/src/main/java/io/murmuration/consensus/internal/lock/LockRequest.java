@@ -9,6 +9,9 @@ import io.murmuration.consensus.internal.client.ClientFuture;
 import io.murmuration.consensus.lock.LockAcquisition;
 import io.murmuration.consensus.lock.OwnerId;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +56,28 @@ public final class LockRequest extends WaitingLockRequest {
         this.listener = listener;
     }
 
-    void start() {
+    /** Sends the request as soon as these requests of its owner have left their queues. */
+    void start(List<LockRequest> leaving) {
         client.counts.asked();
-        acquisition().start(client.nowNanos());
+        startAfter(leaving.stream().filter(this::isRefusedBeside).iterator());
+    }
+
+    private void startAfter(Iterator<LockRequest> leaving) {
+        if (leaving.hasNext()) {
+            CompletionStage<Void> gone = leaving.next().released;
+            gone.whenComplete((done, failure) -> client.run(() -> startAfter(leaving)));
+        } else if (!acquisition().isOver()) {
+            acquisition().start(client.nowNanos());
+        }
+    }
+
+    /** Says whether the store refuses this request while its owner has that one. */
+    private boolean isRefusedBeside(LockRequest other) {
+        Acquire mine = request();
+        Acquire theirs = other.request();
+        return mine.space() == theirs.space()
+                && !Collections.disjoint(mine.names(), theirs.names())
+                && (mine.mode() != theirs.mode() || !mine.names().equals(theirs.names()));
     }
 
     /** Withdraws the request: its caller no longer waits for it. */
@@ -66,7 +88,12 @@ public final class LockRequest extends WaitingLockRequest {
     /** Releases the lock, on any thread. Completed when that is confirmed. */
     public CompletionStage<Void> release() {
         held = false;
-        client.run(acquisition()::release);
+        client.run(() -> {
+            if (acquisition().isHeld()) {
+                client.leaves(this);
+            }
+            acquisition().release();
+        });
         return released.copy();
     }
 
@@ -161,6 +188,8 @@ public final class LockRequest extends WaitingLockRequest {
         client.deadlocks().forget(this);
         if (acquisition().isOver()) {
             end(null);
+        } else {
+            client.leaves(this);
         }
         listener.failed(why);
     }

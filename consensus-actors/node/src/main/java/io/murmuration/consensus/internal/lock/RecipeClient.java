@@ -12,8 +12,10 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.internal.client.SharedSession;
 import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.lock.OwnerId;
 import io.murmuration.consensus.session.SessionState;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,6 +50,9 @@ public final class RecipeClient {
 
     /** Held locks that were not logged as held long, oldest first. */
     private final Set<LockRequest> held = new LinkedHashSet<>();
+
+    /** Requests that were given up or released, and that the store may still have. */
+    private final Map<OwnerId, Set<LockRequest>> leaving = new HashMap<>();
 
     private boolean watchesHeld;
 
@@ -160,7 +165,7 @@ public final class RecipeClient {
         if (session.state() == SessionState.LOST) {
             lost(session.id());
         } else {
-            call.start();
+            call.start(List.copyOf(leaving.getOrDefault(call.owner(), Set.of())));
         }
     }
 
@@ -175,8 +180,14 @@ public final class RecipeClient {
         }
     }
 
+    /** Called when the application is done with a request that has not ended yet. */
+    void leaves(LockRequest call) {
+        leaving.computeIfAbsent(call.owner(), none -> new LinkedHashSet<>()).add(call);
+    }
+
     /** Called when a request has ended. */
     void forget(LockRequest call, long session) {
+        leaving.computeIfPresent(call.owner(), (owner, calls) -> calls.remove(call) && calls.isEmpty() ? null : calls);
         held.remove(call);
         deadlocks().forget(call);
         Set<LockRequest> mine = bySession.get(session);
