@@ -36,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -172,7 +173,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     ((InetSocketAddress) channel.remoteAddress()).getAddress(),
                     tls == null ? null : tls.engine().getSession(),
                     new CompletableFuture<>());
-            answer = port.api.apply(handled);
+            Optional<Answer> unclean = UncleanPaths.answer(handled.method(), target.rawPath(), target.rawQuery());
+            answer = unclean.isPresent() ? CompletableFuture.completedStage(unclean.get()) : port.api.apply(handled);
         } catch (IllegalArgumentException e) {
             answer = CompletableFuture.completedStage(Answer.text(400, "the URL has an invalid escape"));
         }
