@@ -103,10 +103,11 @@ public record Description(
     private static JsonNode more(Fields fields) {
         ObjectNode more = Json.object();
         JsonNode weighted = fields.object("Weights");
-        if (!Fields.isEmpty(weighted)) {
+        if (!weighted.isMissingNode()) {
             Fields weights = new Fields(weighted);
             int passing = weights.number("Passing");
             int warning = weights.number("Warning");
+            weights.refuseUnread();
             Refusal.require(
                     passing > 0 && passing <= MOST_WEIGHT && warning >= 0 && warning <= MOST_WEIGHT,
                     "Invalid Weights: Passing must be from 1 to 65535, and Warning from 0 to 65535");
@@ -128,8 +129,9 @@ public record Description(
 
     private static List<CheckDefinition> checks(Fields fields, String id, String name) {
         List<JsonNode> all = new ArrayList<>(List.of(fields.object("Check")));
+        all.removeIf(check -> check.isMissingNode() || CheckDefinition.isUnused(check));
         fields.array("Checks").forEach(all::add);
-        all.removeIf(check -> !check.isBoolean() && Fields.isEmpty(check));
+        all.removeIf(JsonNode::isNull);
         requireFew(all.size());
         List<CheckDefinition> checks = new ArrayList<>();
         for (JsonNode check : all) {

@@ -72,7 +72,7 @@ public final class Fields {
     /** Returns a duration that is written as Go does, or in nanoseconds; zero if there is none. */
     public Duration duration(String name) {
         JsonNode value = value(name, json -> json.isTextual() || json.canConvertToLong(), "a duration");
-        if (!value.isTextual() || value.asText().isEmpty()) {
+        if (!value.isTextual()) {
             return Duration.ofNanos(value.asLong());
         }
         return GoDuration.parse(value.asText())
@@ -115,6 +115,11 @@ public final class Fields {
     /** Returns whether one of these fields says something. */
     public boolean has(String... names) {
         return Stream.of(names).anyMatch(name -> !isEmpty(values.getOrDefault(plain(name), MissingNode.getInstance())));
+    }
+
+    /** Returns whether a field that nobody has read says something. */
+    public boolean hasUnread() {
+        return has(unread.values().toArray(String[]::new));
     }
 
     /** Returns whether a value is what clients send for a field that they do not use. */

@@ -1,5 +1,6 @@
 package io.murmuration.consul.internal.check;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consul.internal.call.Fields;
@@ -8,6 +9,7 @@ import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.catalog.CheckResult;
 import io.murmuration.services.api.Health;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +65,7 @@ public record CheckDefinition(
 
     /** Reads a check in Consul's form. */
     public static CheckDefinition parse(Fields fields, String usualId, String usualName) {
-        if (fields.has("Args", "ScriptArgs", "Script", "DockerContainerID", "Shell")) {
+        if (fields.has("Args", "ScriptArgs", "Script", "DockerContainerID")) {
             throw Refusal.unsupported(
                     "scripts as checks that come by a request", "name them in the settings of the node");
         } else if (fields.has("GRPC", "H2PING", "UDP", "OSService", "AliasService", "AliasNode", "TCPUseTLS")) {
@@ -84,15 +86,17 @@ public record CheckDefinition(
         Duration ttl = fields.duration("TTL");
         Duration interval = fields.duration("Interval");
         Probe probe = fields.has("HTTP", "TCP") ? Probe.parse(fields) : null;
+        var unusedByTtl = fields.duration("Timeout");
         if (probe == null) {
             Refusal.require(ttl.compareTo(Duration.ZERO) > 0, "Invalid check: TTL must be > 0 for TTL checks");
         } else {
             Refusal.require(
                     interval.compareTo(Duration.ZERO) > 0,
                     "Invalid check: Interval must be > 0 for Script, HTTP, or TCP checks");
-            Refusal.require(
-                    ttl.compareTo(Duration.ZERO) <= 0, "Invalid check: Interval and TTL cannot both be specified");
         }
+        Refusal.require(
+                ttl.compareTo(Duration.ZERO) <= 0 || interval.compareTo(Duration.ZERO) <= 0,
+                "Invalid check: Interval and TTL cannot both be specified");
         CheckDefinition check = new CheckDefinition(
                 id.isEmpty() ? usualId : id,
                 name.isEmpty() ? usualName : name,
@@ -105,7 +109,7 @@ public record CheckDefinition(
                 "ID",
                 "ServiceID",
                 "Token",
-                "Timeout",
+                "Shell",
                 "Method",
                 "Header",
                 "Body",
@@ -116,6 +120,14 @@ public record CheckDefinition(
                 "GRPCUseTLS",
                 "H2PingUseTLS");
         return check;
+    }
+
+    /** Returns whether a check has only what clients send for fields that they do not use. */
+    public static boolean isUnused(JsonNode check) {
+        Fields fields = new Fields(check);
+        return Stream.of("TTL", "Interval", "Timeout", "DeregisterCriticalServiceAfter")
+                        .allMatch(name -> fields.duration(name).isZero())
+                && !fields.hasUnread();
     }
 
     private static Duration atLeast(Duration least, Duration wanted) {

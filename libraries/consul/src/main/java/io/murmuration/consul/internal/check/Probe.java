@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -31,6 +32,8 @@ public record Probe(
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]*))(?::(\\d{1,5}))?");
+    private static final Pattern ORIGIN = Pattern.compile("\\w+://[^/?#]*");
+    private static final Pattern UNESCAPED = Pattern.compile("[ \"<>\\[\\]\\\\^`{|}]|%(?!\\p{XDigit}{2})");
     private static final Pattern WORD = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
     private static final Pattern LINE = Pattern.compile("[\\t -~]*");
 
@@ -83,7 +86,7 @@ public record Probe(
     private static Http http(String text, Fields fields) {
         URI url;
         try {
-            url = new URI(new URI(text).toASCIIString());
+            url = new URI(new URI(escaped(text)).toASCIIString());
         } catch (URISyntaxException e) {
             throw new Refusal(400, "Invalid check: HTTP is no URL: " + e.getReason());
         }
@@ -102,6 +105,17 @@ public record Probe(
                 fields.text("Body", CheckDefinition.TEXT),
                 fields.isTrue("TLSSkipVerify"),
                 serverName);
+    }
+
+    /** Escapes what Consul takes in a path or query, and {@link URI} does not. */
+    private static String escaped(String url) {
+        Matcher origin = ORIGIN.matcher(url);
+        int end = origin.lookingAt() ? origin.end() : url.length();
+        return url.substring(0, end)
+                + UNESCAPED
+                        .matcher(url.substring(end))
+                        .replaceAll(found -> String.format(
+                                Locale.ROOT, "%%%02X", (int) found.group().charAt(0)));
     }
 
     private static Map<String, List<String>> headers(JsonNode json) {

@@ -24,7 +24,7 @@ class DescriptionTest {
              "weights": {"passing": 3}, "TaggedAddresses": {"lan": {"address": "a", "port": 1}},
              "enable_tag_override": true,
              "check": {"ttl": "1m30s", "status": "warning", "DeregisterCriticalServiceAfter": "1h", "Args": null},
-             "checks": [{"tcp": ":80", "interval": 5000000000, "FailuresBeforeCritical": 2}, {},
+             "checks": [{"tcp": ":80", "interval": 5000000000, "FailuresBeforeCritical": 2}, null,
                         {"http": "https://a:b@my_host/ü?q", "interval": "10ms", "header": {"A": ["b"]},
                          "body": "c", "TLSSkipVerify": true}]}
             """;
