@@ -117,6 +117,7 @@ class ConsulPortTest {
         assertThat(exchange("GET /v1/kv/%zz HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400");
         assertThat(exchange("PUT /v1/kv/b HTTP/1.1\r\nOrigin: http://example.org\r\n\r\n"))
                 .startsWith("HTTP/1.1 403");
+        assertThat(status("PUT", "kv//b", "")).isEqualTo(400);
         assertThat(status("GET", "kv/b", "")).isEqualTo(404);
     }
 
@@ -231,6 +232,7 @@ class ConsulPortTest {
 
         join(users.revokeToken(ann.id()));
         assertThat(status("GET", "health/service/web", "")).isEqualTo(403);
+        assertThat(status("GET", "agent/service/unknown", "")).isEqualTo(403);
         assertThat(status("GET", "status/leader", "")).isEqualTo(200);
     }
 

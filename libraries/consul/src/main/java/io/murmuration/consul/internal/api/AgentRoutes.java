@@ -3,12 +3,14 @@ package io.murmuration.consul.internal.api;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.agent.Agent;
 import io.murmuration.consul.internal.agent.Description;
 import io.murmuration.consul.internal.agent.Maintenances;
 import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.Fields;
 import io.murmuration.consul.internal.call.Json;
+import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
 import io.murmuration.consul.internal.catalog.CatalogView;
@@ -26,6 +28,7 @@ import io.murmuration.services.internal.Members;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -62,15 +65,7 @@ public final class AgentRoutes {
 
     void addTo(Routes routes) {
         routes.add("GET", "agent/self", call -> call.sender().hasRole().thenApply(allowed -> Answer.json(self())));
-        routes.add(
-                "GET",
-                "agent/members",
-                call -> call.sender()
-                        .hasRole()
-                        .thenApply(allowed -> Answer.json(Json.array()
-                                .addAll(members.view().members().stream()
-                                        .map(this::member)
-                                        .toList()))));
+        routes.add("GET", "agent/members", call -> call.sender().hasRole().thenApply(allowed -> members(call)));
         routes.add(
                 "GET",
                 "agent/services",
@@ -114,7 +109,7 @@ public final class AgentRoutes {
                 call -> maintenances.ofNode(
                         enables(call.request()), call.request().text("reason"), call.sender()));
         put(routes, "agent/check/register", this::addCheck);
-        put(routes, "agent/check/deregister/", call -> agent.removeCheck(call.name("check ID"), call.sender()));
+        put(routes, "agent/check/deregister/", this::removeCheck);
         Map.of("pass", Health.PASSING, "warn", Health.WARNING, "fail", Health.CRITICAL)
                 .forEach((verb, health) -> put(
                         routes,
@@ -128,12 +123,21 @@ public final class AgentRoutes {
             String status = fields.text("Status");
             Health health = CheckResult.health(status)
                     .orElseThrow(() -> new Refusal(400, "Invalid check status: " + Refusal.quoted(status)));
-            return agent.report(call.name("check ID"), new CheckOutcome(health, fields.text("Output")), call.sender());
+            CheckOutcome outcome = new CheckOutcome(health, fields.text("Output"));
+            fields.refuseUnread();
+            return agent.report(call.name("check ID"), outcome, call.sender());
         });
     }
 
+    /** Only a sender with a role learns that an id is unknown. A revoked token has none. */
     private Routes.Handler ready(Routes.Handler handler) {
-        return call -> restored.get().thenCompose(ready -> handler.answer(call));
+        return call -> restored.get()
+                .thenCompose(ready -> handler.answer(call))
+                .exceptionallyCompose(
+                        failure -> (GroupClient.causeOf(failure) instanceof Refusal refusal && refusal.status() == 404
+                                        ? call.sender().hasRole()
+                                        : PortThread.done())
+                                .thenCompose(allowed -> CompletableFuture.failedStage(failure)));
     }
 
     private void put(Routes routes, String path, Function<Call, CompletionStage<Void>> change) {
@@ -162,6 +166,19 @@ public final class AgentRoutes {
         return agent.addCheck(id, check, call.request().client(), call.sender());
     }
 
+    /** A maintenance is a check for clients, and ends with it. */
+    private CompletionStage<Void> removeCheck(Call call) {
+        String id = call.name("check ID");
+        if (id.equals(NodeEntry.MAINTENANCE)) {
+            return maintenances.ofNode(false, "", call.sender());
+        } else if (id.startsWith(InstanceEntry.MAINTENANCE)) {
+            return agent.entry(id.substring(InstanceEntry.MAINTENANCE.length()))
+                    .map(entry -> maintenances.ofInstance(entry.instance(), false, "", call.sender()))
+                    .orElseGet(PortThread::done);
+        }
+        return agent.removeCheck(id, call.sender());
+    }
+
     private ObjectNode self() {
         NodeEntry node = new NodeEntry(agent.node(), "", view.datacenter(), "");
         ObjectNode json = Json.object();
@@ -179,6 +196,14 @@ public final class AgentRoutes {
                 "Member", members.view().member(node.name()).map(this::member).orElseGet(Json::object));
     }
 
+    private Answer members(Call call) {
+        if (call.request().isOn("wan")) {
+            throw Refusal.unsupported("the members of other sites", "ask a node of that site");
+        }
+        return Answer.json(Json.array()
+                .addAll(members.view().members().stream().map(this::member).toList()));
+    }
+
     private ObjectNode member(Member member) {
         ObjectNode json = Json.object()
                 .put("Name", member.name())
@@ -190,6 +215,9 @@ public final class AgentRoutes {
                 .put("role", "node")
                 .put("build", VERSION)
                 .put("vsn", "2");
+        // Some clients insist on the versions of Serf's protocols.
+        json.put("ProtocolMin", 1).put("ProtocolMax", 5).put("ProtocolCur", 2);
+        json.put("DelegateMin", 2).put("DelegateMax", 5).put("DelegateCur", 4);
         // The numbers of Serf's states.
         return json.put("Status", member.isLive() ? 1 : member.state() == MemberState.LEFT ? 3 : 4);
     }
@@ -240,16 +268,25 @@ public final class AgentRoutes {
         ArrayNode all = Json.array();
         for (InstanceEntry entry : entries) {
             ObjectNode json = all.addObject()
-                    .put("AggregatedStatus", CheckResult.word(entry.health()))
+                    .put("AggregatedStatus", aggregated(List.of(entry), entry.health()))
                     .set("Service", entry.service());
-            json.putArray("Checks")
-                    .addAll(entry.checks().stream().map(entry::json).toList());
+            ArrayNode checks = json.putArray("Checks");
+            if (!entry.node().maintenance().isEmpty()) {
+                checks.add(entry.node().json(entry.node().checks().get(0)));
+            }
+            entry.checks().forEach(check -> checks.add(entry.json(check)));
         }
+        String status = aggregated(entries, worst);
         boolean isText = call.request().text("format").equals("text")
-                || call.request().header("Accept").equals("text/plain");
-        Answer answer = isText ? Answer.text(200, CheckResult.word(worst)) : Answer.json(isSingle ? all.get(0) : all);
+                || call.request().header("Accept").startsWith("text/plain");
+        Answer answer = (isText ? Answer.text(200, status) : Answer.json(isSingle ? all.get(0) : all))
+                .with("X-Consul-Reason", status);
         return mayRead(call, entries.get(0).instance().service())
                 .thenApply(allowed ->
                         answer.withStatus(worst == Health.PASSING ? 200 : worst == Health.WARNING ? 429 : 503));
+    }
+
+    private static String aggregated(List<InstanceEntry> entries, Health worst) {
+        return entries.stream().anyMatch(InstanceEntry::isInMaintenance) ? "maintenance" : CheckResult.word(worst);
     }
 }

@@ -98,14 +98,12 @@ public final class CatalogRoutes {
     }
 
     private static List<String> tagsOf(Request request) {
-        return request.parameters().getOrDefault("tag", List.of()).stream()
-                .filter(tag -> !tag.isEmpty())
-                .toList();
+        return request.parameters().getOrDefault("tag", List.of());
     }
 
     private CompletionStage<Answer> ofNode(Call call, BiFunction<CatalogView, String, Body> body) {
         String name = call.name("node name");
-        return read(call, Indexes.node(name), "", view -> body.apply(view, name));
+        return read(call, Indexes.node(name), "", view -> body.apply(view, view.nodeNamed(name)));
     }
 
     /**

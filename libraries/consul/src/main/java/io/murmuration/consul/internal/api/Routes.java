@@ -127,7 +127,11 @@ public final class Routes {
                 throw Refusal.unsupported("the parameter " + parameter, "select by tag, or in the client");
             }
         }
-        if (Stream.of(request.text("ns"), request.text("partition"))
+        if (Stream.of(
+                        request.text("ns"),
+                        request.text("partition"),
+                        request.header("X-Consul-Namespace"),
+                        request.header("X-Consul-Partition"))
                 .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {
             throw Refusal.unsupported("namespaces and partitions", "");
         }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public record Request(
         InetAddress client,
         @Nullable SSLSession tls,
         CompletableFuture<Void> gone) {
+    private static final Pattern HASH = Pattern.compile("\\d{1,18}");
     private static final Duration USUAL_WAIT = Duration.ofMinutes(5);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
 
@@ -74,8 +76,8 @@ public record Request(
 
     /** Returns the index of the answer that the client has; 0 if it does not want to wait. */
     public long index() {
-        // The hash of an answer about a single instance is its index.
-        String name = text("hash").isEmpty() ? "index" : "hash";
+        // The hash of an answer about a single instance is its index. Any other one is out of date.
+        String name = HASH.matcher(text("hash")).matches() ? "hash" : "index";
         long index = text(name).isEmpty() ? 0 : number(name);
         return index < 0 ? Long.MAX_VALUE : index;
     }

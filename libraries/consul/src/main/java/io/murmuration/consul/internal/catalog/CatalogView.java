@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -225,7 +226,7 @@ public final class CatalogView implements AutoCloseable {
     private void updateNode(String name, Set<String> subjects) {
         NodeEntry now = isMember(name)
                 ? nodeOf(name, "", "")
-                : ofNode(name).stream().map(InstanceEntry::node).findFirst().orElse(null);
+                : streamOfNode(name).map(InstanceEntry::node).findFirst().orElse(null);
         NodeEntry before = now == null ? nodes.remove(name) : nodes.put(name, now);
         if (!Objects.equals(before, now)) {
             subjects.addAll(List.of(Indexes.NODES, Indexes.CHECKS, Indexes.node(name)));
@@ -337,7 +338,22 @@ public final class CatalogView implements AutoCloseable {
     }
 
     public Collection<InstanceEntry> ofNode(String name) {
-        return bySubject.getOrDefault(Indexes.node(name), new TreeMap<>()).values();
+        return streamOfNode(name).toList();
+    }
+
+    private Stream<InstanceEntry> streamOfNode(String name) {
+        return bySubject.getOrDefault(Indexes.node(name), new TreeMap<>()).values().stream()
+                .filter(entry -> entry.node().name().equals(name));
+    }
+
+    /** Returns the name of the node that a client means, which may write it in another case. */
+    public String nodeNamed(String name) {
+        return nodes.containsKey(name)
+                ? name
+                : nodes.keySet().stream()
+                        .filter(name::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(name);
     }
 
     public SortedMap<String, NodeEntry> nodes() {

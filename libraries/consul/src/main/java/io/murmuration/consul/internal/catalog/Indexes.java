@@ -50,8 +50,9 @@ public final class Indexes {
         return "service " + name.toLowerCase(Locale.ROOT);
     }
 
+    /** Returns the subject of a node, whatever the case of its name. */
     public static String node(String name) {
-        return "node " + name;
+        return "node " + name.toLowerCase(Locale.ROOT);
     }
 
     public long of(String subject) {

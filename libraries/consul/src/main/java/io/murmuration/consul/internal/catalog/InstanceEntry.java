@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An instance in an answer. It keeps its JSON, so that many answers share the bytes. */
 public final class InstanceEntry {
+    /** Begins the id of the check that an instance has while it is in maintenance. */
+    public static final String MAINTENANCE = "_service_maintenance:";
+
     private final ServiceInstance instance;
     private final Details details;
     private final NodeEntry node;
@@ -33,7 +36,7 @@ public final class InstanceEntry {
             all.add(
                     0,
                     new CheckResult(
-                            "_service_maintenance:" + details.id(),
+                            MAINTENANCE + details.id(),
                             "Service Maintenance Mode",
                             Health.CRITICAL,
                             instance.maintenance(),
@@ -70,6 +73,11 @@ public final class InstanceEntry {
     /** Returns the worst result of its checks and those of its node. */
     public Health health() {
         return health;
+    }
+
+    /** Returns whether it is in maintenance, or its node is. */
+    public boolean isInMaintenance() {
+        return !instance.maintenance().isEmpty() || !node.maintenance().isEmpty();
     }
 
     /** Returns whether it has all of these tags, whatever their case. */

@@ -13,6 +13,9 @@ import java.util.UUID;
  * @param maintenance why it is in maintenance; empty if it is not
  */
 public record NodeEntry(String name, String address, String datacenter, String maintenance) {
+    /** The id of the check that a node has while it is in maintenance. */
+    public static final String MAINTENANCE = "_node_maintenance";
+
     /** Returns an id in the form of Consul's, by which Traefik tells nodes apart. */
     public String id() {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
@@ -43,12 +46,7 @@ public record NodeEntry(String name, String address, String datacenter, String m
                 ? List.of(alive)
                 : List.of(
                         new CheckResult(
-                                "_node_maintenance",
-                                "Node Maintenance Mode",
-                                Health.CRITICAL,
-                                maintenance,
-                                "",
-                                "maintenance"),
+                                MAINTENANCE, "Node Maintenance Mode", Health.CRITICAL, maintenance, "", "maintenance"),
                         alive);
     }
 

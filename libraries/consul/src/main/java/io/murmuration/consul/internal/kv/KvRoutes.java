@@ -80,6 +80,7 @@ public final class KvRoutes {
             throw Refusal.unsupported("Consul's sessions", "use its own locks, or those of etcd's port");
         }
         Selection selection = written(key, false);
+        Refusal.require(key.utf8().chars().noneMatch(Character::isISOControl), "the key has a control character");
         long flags = request.number("flags");
         List<Compare> guards = guardsOf(request, key);
         return admitted(request, sender, selection)

@@ -61,6 +61,9 @@ final class TestPort {
     /** What checks find; null = they get no answer. */
     volatile Health found = Health.PASSING;
 
+    /** The headers of requests. */
+    final Map<String, String> headers = new ConcurrentHashMap<>();
+
     /** Where requests come from. */
     volatile String client = "127.0.0.1";
 
@@ -105,7 +108,7 @@ final class TestPort {
                 method,
                 Bytes.of(target.path()),
                 target.parameters(),
-                name -> null,
+                headers::get,
                 Bytes.of(body.replace('\'', '"')),
                 Network.parse(client).address(),
                 null,

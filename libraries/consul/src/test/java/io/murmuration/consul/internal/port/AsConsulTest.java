@@ -1,0 +1,101 @@
+package io.murmuration.consul.internal.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.testkit.cluster.Cluster;
+import io.murmuration.testkit.cluster.ClusterSettings;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Corner cases, with the results that Consul 1.7.3 has. */
+@Tag("slow")
+class AsConsulTest {
+
+    private final Cluster cluster = Cluster.start(new ClusterSettings(1, 1, ""));
+    private final TestPort port = new TestPort(cluster, cluster.node(1));
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private int register(String fields) {
+        return port.call("PUT", "agent/service/register", "{'Name':'web'," + fields + "}")
+                .status();
+    }
+
+    @Test
+    void aRegistrationWithAFaultyCheckOrWeightIsRefused() {
+        assertThat(List.of(
+                        "'Check':{'TTL':''}",
+                        "'Check':{'TTL':'1m','Interval':'1s'}",
+                        "'Check':{'TTL':'1m','Timeout':'abc'}",
+                        "'Checks':[{}]",
+                        "'Weights':{'Passing':0,'Warning':0}",
+                        "'Weights':{'Passing':2,'Warn':1}"))
+                .allMatch(fields -> register(fields) == 400);
+        assertThat(port.get("agent/services").json()).isEmpty();
+    }
+
+    @Test
+    void unusedFieldsAndUnescapedUrlsOfChecksAreTaken() {
+        assertThat(List.of(
+                        "'Check':{'TTL':'0s','Interval':'0s','HTTP':''}",
+                        "'Check':{'TTL':'1m','Shell':'/bin/sh'}",
+                        "'Check':{'HTTP':'http://[::1]/a b[1]?c={d}|100%','Interval':'1m'}"))
+                .allMatch(fields -> register(fields) == 200);
+    }
+
+    @Test
+    void aMaintenanceHasItsOwnStatusAndEndsWithItsCheck() {
+        port.register("{'Name':'web'}");
+        for (List<String> kind : List.of(
+                List.of("service/maintenance/web", "_service_maintenance:web"),
+                List.of("maintenance", "_node_maintenance"))) {
+            port.put("agent/" + kind.get(0) + "?enable=true", "");
+
+            TestPort.Reply health = port.get("agent/health/service/id/web");
+            assertThat(health.status()).isEqualTo(503);
+            assertThat(health.text()).contains("\"AggregatedStatus\":\"maintenance\"", kind.get(1));
+
+            port.put("agent/check/deregister/" + kind.get(1), "");
+            assertThat(port.passing("web")).containsExactly("web");
+        }
+    }
+
+    @Test
+    void membersHaveTheFieldsOnWhichJavaClientsInsist() {
+        JsonNode member = port.get("agent/self").json().get("Member");
+
+        assertThat(List.of("ProtocolMin", "ProtocolMax", "ProtocolCur", "DelegateMin", "DelegateMax", "DelegateCur"))
+                .allMatch(member::has);
+        assertThat(port.get("agent/members").json()).containsExactly(member);
+    }
+
+    @Test
+    void lookUpsSelectAsConsulsDo() {
+        port.register("{'Name':'web','Tags':['blue']}");
+        String node = port.get("catalog/nodes").all("/Node").get(0);
+
+        assertThat(port.get("health/service/web?tag=").json()).isEmpty();
+        assertThat(port.get("catalog/node/" + node.toUpperCase(Locale.ROOT))
+                        .json()
+                        .get("Services"))
+                .hasSize(1);
+        assertThat(port.get("agent/service/web?hash=4ecd29c7bc647ca8").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aKeyWithALineBreakOrInANamespaceIsNotWritten() {
+        assertThat(port.call("PUT", "kv/a%0D", "1").status()).isEqualTo(400);
+        port.headers.put("X-Consul-Namespace", "team");
+        assertThat(port.call("PUT", "kv/a", "1").status()).isEqualTo(501);
+        port.headers.clear();
+
+        assertThat(port.get("kv/?keys").json()).isEmpty();
+    }
+}
