@@ -62,6 +62,10 @@ final class CaseRun implements AutoCloseable {
         return process.isAlive();
     }
 
+    boolean isRunning() {
+        return process.isAlive();
+    }
+
     Ended awaitEnd() throws IOException, InterruptedException {
         return process.waitFor(MINUTES, TimeUnit.MINUTES)
                 ? new Ended(process.exitValue(), printed())

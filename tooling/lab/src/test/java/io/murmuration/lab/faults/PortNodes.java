@@ -1,6 +1,7 @@
 package io.murmuration.lab.faults;
 
 import io.murmuration.agent.demo.FreePorts;
+import io.murmuration.management.internal.node.RunFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +107,11 @@ abstract class PortNodes implements AutoCloseable {
     }
 
     long pid(int node) throws IOException {
-        return nodes.get(node).run().orElseThrow().pid();
+        return run(node).pid();
+    }
+
+    RunFile run(int node) throws IOException {
+        return nodes.get(node).run().orElseThrow(() -> new IOException("node " + (node + 1) + " is not up"));
     }
 
     /** Returns how many of the processes are running. */

@@ -1,0 +1,70 @@
+package io.murmuration.lab.faults;
+
+import static io.murmuration.lab.faults.CaseRun.chosen;
+import static io.murmuration.lab.faults.CaseRun.skipUnless;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.lab.faults.CaseRun.Ended;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Programs that were made for Consul, each against a new cluster. The properties {@code
+ * murmuration.consul-cases} and {@code murmuration.consul-clusters} choose some, with commas, or
+ * {@code all}.
+ */
+@Tag("process")
+@ExtendWith(WholeMachine.class)
+@Tag("faults")
+class ConsulConformanceTest {
+
+    private static final List<String> CASES = List.of("http", "cli", "prometheus", "traefik", "spring", "python");
+    private static final String ONE = "one";
+    private static final String THREE = "three";
+    private static final int PACKAGE_MISSING = 2;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    static Stream<Arguments> runs() {
+        List<String> clusters = chosen("murmuration.consul-clusters", ONE, List.of(ONE, THREE));
+        return chosen("murmuration.consul-cases", "http", CASES).stream()
+                .flatMap(name -> clusters.stream().map(cluster -> Arguments.of(name, cluster)));
+    }
+
+    @ParameterizedTest(name = "{0} on {1}")
+    @MethodSource("runs")
+    void aProgramForConsulRunsUnchanged(String name, String cluster, TestReporter reporter) throws Exception {
+        Path script = CaseRun.script("consul-clients/run");
+        skipUnless(Files.exists(Path.of("/usr/bin/python3")), "no /usr/bin/python3 for the case " + name);
+        int count = cluster.equals(ONE) ? 1 : 3;
+        try (ConsulNodes nodes = new ConsulNodes(count, folder)) {
+            nodes.start();
+            // A follower, if there is one: its replica learns of a write after the leader has answered.
+            String endpoint = nodes.endpoints().get((nodes.leader() + 1) % count);
+
+            Ended ended;
+            try (CaseRun run = new CaseRun(new ProcessBuilder(script.toString(), name, endpoint), folder)) {
+                ended = run.awaitEnd();
+            }
+
+            skipUnless(ended.code() != PACKAGE_MISSING || !ended.printed().contains("; install "), ended.lastLine());
+            assertThat(ended.code())
+                    .as("logs of the nodes in %s\n%s", folder, ended.printed())
+                    .isZero();
+            assertThat(nodes.alive()).as("nodes that run").isEqualTo(count);
+            assertThat(nodes.errors()).isEmpty();
+            reporter.publishEntry("last line", ended.lastLine());
+        }
+    }
+}
