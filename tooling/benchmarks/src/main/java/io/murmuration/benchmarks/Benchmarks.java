@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
             EtcdCommand.class,
             KubernetesCommand.class,
             ZooKeeperCommand.class,
+            ConsulCommand.class,
             LocksCommand.class,
             RecipeCommand.Queue.class,
             RecipeCommand.Counter.class,

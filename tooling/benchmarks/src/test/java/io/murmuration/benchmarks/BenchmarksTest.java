@@ -82,6 +82,14 @@ class BenchmarksTest {
     }
 
     @Test
+    void settingsOfTheBenchmarkOfConsulsPortAreCheckedBeforeTheStart() {
+        assertThat(run("consul", "--peers", "etcd")).isEqualTo(2);
+        assertThat(run("consul", "--instances", "1119")).isEqualTo(2);
+        assertThat(run("consul", "--queries", "0")).isEqualTo(2);
+        assertThat(err.toString()).contains("--peers must", "--instances must", "--queries must");
+    }
+
+    @Test
     void settingsOfTheMembershipBenchmarkAreCheckedBeforeTheStart() {
         assertThat(run("membership", "--rounds", "0")).isEqualTo(2);
         assertThat(run("membership", "--idle", "-1")).isEqualTo(2);
