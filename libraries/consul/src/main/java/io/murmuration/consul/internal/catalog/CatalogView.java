@@ -168,6 +168,9 @@ public final class CatalogView implements AutoCloseable {
             if (before == null ? now == null : now != null && now.looksLike(before)) {
                 continue;
             }
+            if (before == null || now == null || !now.isDefinedLike(before)) {
+                subjects.add(Indexes.SERVICES);
+            }
             // The new one first, so that a name or tag that both have is never missing.
             if (now != null) {
                 count(now, 1, subjects);
@@ -205,13 +208,8 @@ public final class CatalogView implements AutoCloseable {
     private void count(InstanceEntry entry, int step, Set<String> subjects) {
         String service = entry.instance().service();
         SortedMap<String, Integer> ofService = tags.computeIfAbsent(service, first -> new TreeMap<>());
-        int names = sizes.size();
-        int known = ofService.size();
         sizes.merge(service, step, CatalogView::sum);
         entry.instance().tags().forEach(tag -> ofService.merge(tag, step, CatalogView::sum));
-        if (sizes.size() != names || ofService.size() != known) {
-            subjects.add(Indexes.SERVICES);
-        }
         if (!sizes.containsKey(service)) {
             tags.remove(service);
         }

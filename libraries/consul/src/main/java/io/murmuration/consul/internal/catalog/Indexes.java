@@ -22,7 +22,10 @@ import java.util.function.Predicate;
  * raises their indexes by one.
  */
 public final class Indexes {
-    /** The names and tags of all services. */
+    /**
+     * All instances, without their health. Its answer has only names and tags, but clients look for
+     * further instances when its index rises.
+     */
     public static final String SERVICES = "services";
 
     public static final String NODES = "nodes";

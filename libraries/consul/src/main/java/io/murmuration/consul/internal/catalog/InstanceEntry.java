@@ -95,6 +95,15 @@ public final class InstanceEntry {
         return instance.equals(other.instance) && details.equals(other.details) && node.equals(other.node);
     }
 
+    /** Returns whether they differ at most in their checks and nodes. */
+    boolean isDefinedLike(InstanceEntry other) {
+        return instance.tags().equals(other.instance.tags())
+                && instance.metadata().equals(other.instance.metadata())
+                && instance.address().equals(other.instance.address())
+                && instance.port() == other.instance.port()
+                && details.more().equals(other.details.more());
+    }
+
     public ObjectNode service() {
         ObjectNode json = Json.object().put("ID", details.id()).put("Service", instance.service());
         json.set("Tags", Json.of(instance.tags()));
