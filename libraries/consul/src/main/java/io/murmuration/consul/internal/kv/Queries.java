@@ -59,7 +59,11 @@ final class Queries {
                 return thread.take(kv.begin()).thenCompose(first -> query(selection, request));
             }
             long index = indexOf(found, 0);
-            if (known < index) {
+            if (known < index && known != 0 && known == found.newest()) {
+                return afterNewest(found, request)
+                        .thenCompose(changed -> reads.read(selection, keysOnly))
+                        .thenApply(now -> new Result(now, indexOf(now, 0)));
+            } else if (known < index) {
                 return CompletableFuture.completedStage(new Result(found, index));
             }
             // A higher index is from another node, or for a key that has been deleted and was
@@ -74,6 +78,17 @@ final class Queries {
                                             now,
                                             changed != 0 ? Math.min(changed, now.revision) : isForeign ? 0 : known))));
         });
+    }
+
+    /**
+     * Waits for a client that takes the newest {@code ModifyIndex} of a prefix as its index. Only
+     * the history tells whether it has missed a deletion. Without that, its index counts as foreign.
+     */
+    private CompletionStage<Long> afterNewest(Found found, Request request) {
+        return change(found.selection, found.newest(), request, false)
+                .thenCompose(changed -> changed == Long.MAX_VALUE
+                        ? change(found.selection, found.revision, request, true)
+                        : CompletableFuture.completedStage(changed));
     }
 
     private long indexOf(Found found, long least) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,48 @@ class AsConsulTest {
                         .get("Services"))
                 .hasSize(1);
         assertThat(port.get("agent/service/web?hash=4ecd29c7bc647ca8").status()).isEqualTo(200);
+    }
+
+    @Test
+    void theListOfServicesWakesForEachInstanceButNotForItsHealth() {
+        port.register("{'Name':'web','Check':{'TTL':'1h'}}");
+        for (List<String> change : List.of(
+                List.of("register", "{'Name':'web','ID':'second'}"),
+                List.of("register", "{'Name':'web','ID':'second','Port':81}"),
+                List.of("deregister/second", ""))) {
+            CompletableFuture<TestPort.Reply> query = port.block("catalog/services");
+            port.put("agent/service/" + change.get(0), change.get(1));
+            cluster.await(query, Duration.ofSeconds(1));
+        }
+        long index = port.get("catalog/services").index();
+
+        port.put("agent/check/pass/service:web", "");
+
+        assertThat(port.get("catalog/services").index()).isEqualTo(index);
+    }
+
+    @Test
+    void theNewestModifyIndexOfAPrefixServesAsItsIndex() {
+        List.of("app/a", "app/b", "other").forEach(key -> port.put("kv/" + key, "1"));
+        String path = "kv/app/?recurse&index=" + port.get("kv/app/b").index();
+        CompletableFuture<TestPort.Reply> query = port.send("GET", path, "");
+        cluster.time().advance(Duration.ofSeconds(10));
+        assertThat(query).isNotDone();
+
+        port.call("DELETE", "kv/app/a", "");
+
+        assertThat(cluster.await(query, Duration.ofSeconds(1)).all("/Key")).containsExactly("app/b");
+        assertThat(cluster.await(port.send("GET", path, ""), Duration.ofSeconds(1))
+                        .all("/Key"))
+                .containsExactly("app/b");
+
+        port.put("kv/other", "2");
+        cluster.await(
+                cluster.node(1).coordination().kv().compact(port.get("kv/other").index()));
+        CompletableFuture<TestPort.Reply> late = port.send("GET", path, "");
+        cluster.time().advance(Duration.ofSeconds(4));
+        assertThat(late).isNotDone();
+        assertThat(cluster.await(late, Duration.ofSeconds(2)).all("/Key")).containsExactly("app/b");
     }
 
     @Test
