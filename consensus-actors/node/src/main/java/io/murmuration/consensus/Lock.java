@@ -266,7 +266,7 @@ public final class Lock {
         public void held(LockRequest request) {
             Held granted = new Held(request);
             held = granted;
-            if (request.acquisition().isAgain() && warns.getAsBoolean()) {
+            if (request.isHeldTwice() && warns.getAsBoolean()) {
                 LOG.warn(
                         "lock held twice by one owner: names={} advice=call Coordination.locks() for each request that"
                                 + " must exclude others, or name the owner with Locks.as if this is intended",

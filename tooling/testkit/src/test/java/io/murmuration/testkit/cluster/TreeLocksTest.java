@@ -3,8 +3,13 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Held;
+import io.murmuration.consensus.Lock;
 import io.murmuration.consensus.Locks;
 import io.murmuration.consensus.ReadWriteLock;
 import io.murmuration.testkit.junit.MurmurationTest;
@@ -14,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 @MurmurationTest(nodes = 3)
 @Tag("slow")
@@ -82,6 +88,33 @@ class TreeLocksTest {
 
             cluster.await(cluster.await(write).release());
             assertThat(cluster.await(locks.list())).isEmpty();
+        }
+    }
+
+    @Test
+    void aRequestThatIsRepeatedIsNotLoggedAsHeldTwice(Cluster cluster) {
+        Node node = cluster.follower();
+        Lock lock = node.coordination().locks().tree("a/b").write();
+        cluster.await(cluster.await(lock.acquireAsync()).release());
+        Logger logger = (Logger) LoggerFactory.getLogger(Lock.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            cluster.faults().isolate(node);
+            assertThatThrownBy(() -> cluster.await(lock.acquireAsync(SHORT))).hasMessageContaining("within 500 ms");
+            CompletionStage<Held> repeated = lock.acquireAsync();
+            cluster.time().advance(SHORT);
+            cluster.faults().heal();
+            cluster.await(repeated);
+            cluster.time().advance(SHORT);
+            assertThat(lines.list).isEmpty();
+
+            cluster.await(lock.acquireAsync());
+            assertThat(lines.list).hasSize(1);
+        } finally {
+            logger.detachAppender(lines);
         }
     }
 

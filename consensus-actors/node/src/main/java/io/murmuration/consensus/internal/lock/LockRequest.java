@@ -42,6 +42,7 @@ public final class LockRequest extends WaitingLockRequest {
     private final Listener listener;
     private final CompletableFuture<Void> released = new ClientFuture<>();
     private Runnable cancelLimit = () -> {};
+    private boolean isRepeated;
     private volatile boolean held;
     private volatile long holdUntilNanos;
     private volatile long token;
@@ -59,6 +60,8 @@ public final class LockRequest extends WaitingLockRequest {
     /** Sends the request as soon as these requests of its owner have left their queues. */
     void start(List<LockRequest> leaving) {
         client.counts.asked();
+        isRepeated = leaving.stream()
+                .anyMatch(other -> other.request().names().equals(request().names()));
         startAfter(leaving.stream().filter(this::isRefusedBeside).iterator());
     }
 
@@ -111,6 +114,11 @@ public final class LockRequest extends WaitingLockRequest {
 
     boolean failsOnDeadlock() {
         return failsOnDeadlock;
+    }
+
+    /** Says whether its owner had the lock already, other than by a request that was leaving. */
+    public boolean isHeldTwice() {
+        return acquisition().isAgain() && !isRepeated;
     }
 
     public long token() {
