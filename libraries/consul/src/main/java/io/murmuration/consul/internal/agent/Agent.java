@@ -1,6 +1,7 @@
 package io.murmuration.consul.internal.agent;
 
 import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class Agent {
 
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
-    private static final int MOST = 20_000;
 
     /** A request waits so long for the catalogue. The node goes on trying after that. */
     private static final Duration PUBLICATION = Duration.ofSeconds(10);
@@ -46,7 +47,12 @@ public final class Agent {
     /** A report waits less, because its program may send the next one only after the answer. */
     private static final Duration REPORT = Duration.ofMillis(500);
 
+    /** That of a failure waits longer, since a kill must not undo it. */
+    private static final Duration FAILURE = Duration.ofSeconds(3);
+
     private final Services services;
+    private final Maintenances maintenances;
+    private final Room room = new Room();
     private final PortThread thread;
     private final Prober prober;
     private final CatalogView view;
@@ -56,17 +62,22 @@ public final class Agent {
     private final Map<String, LocalInstance> byCheck = new HashMap<>();
     private boolean isClosed;
 
-    public Agent(Kv kv, Services services, PortThread thread, Prober prober, CatalogView view) {
+    /** What the agent works with. */
+    public record Parts(PortThread thread, Prober prober, CatalogView view, Maintenances maintenances) {}
+
+    public Agent(Kv kv, Services services, Parts parts, LongSupplier wallMillis) {
         this.services = services;
-        this.thread = thread;
-        this.prober = prober;
-        this.view = view;
+        thread = parts.thread;
+        prober = parts.prober;
+        view = parts.view;
+        maintenances = parts.maintenances;
         node = services.members().view().self();
-        records = new Records(
-                kv,
-                thread,
-                node,
-                id -> instances.containsKey(id) ? instances.get(id).kept() : null);
+        records = new Records(kv, thread, node, this::current, wallMillis);
+    }
+
+    private @Nullable Kept current(String id) {
+        LocalInstance own = instances.get(id);
+        return own == null ? null : own.kept();
     }
 
     /** Registers again what an earlier process of this node had. Call it until it succeeds. */
@@ -76,6 +87,7 @@ public final class Agent {
             for (Kept kept : all) {
                 try {
                     published.add(apply(kept).published.toCompletableFuture());
+                    room.settle(kept.description().id(), kept);
                 } catch (Refusal e) {
                     LOG.error(
                             "registration at Consul's port not restored: id={} reason={}",
@@ -83,6 +95,7 @@ public final class Agent {
                             e.getMessage());
                 }
             }
+            beat();
             return all.isEmpty()
                     ? PortThread.done()
                     : thread.within(
@@ -92,6 +105,15 @@ public final class Agent {
                                             .exceptionally(failure -> null))
                             .thenAccept(inTime -> {});
         });
+    }
+
+    private void beat() {
+        if (!isClosed) {
+            if (instances.values().stream().anyMatch(own -> own.kept().awaitsReports())) {
+                records.beat();
+            }
+            thread.after(Records.BEAT, this::beat);
+        }
     }
 
     public String node() {
@@ -170,7 +192,8 @@ public final class Agent {
 
     public CompletionStage<Void> deregister(String id, Sender sender) {
         Refusal.require(
-                instances.containsKey(id) || entry(id).isEmpty(),
+                instances.containsKey(id)
+                        || entry(id).filter(entry -> !entry.isFromPort()).isEmpty(),
                 Refusal.quoted(id) + " was not registered at Consul's port: remove it where it was registered");
         return change(id, sender, "deregister", before -> null);
     }
@@ -194,22 +217,20 @@ public final class Agent {
         List<CompletableFuture<?>> seen = new ArrayList<>();
         return records.inTurn(id, () -> {
                     LocalInstance own = instances.get(id);
-                    Kept before = own == null ? null : own.kept();
-                    Kept after = edit.apply(before);
-                    if (before == null && after == null) {
-                        return PortThread.done();
-                    }
-                    return (before == null || sender == null
+                    return (own == null || sender == null
                                     ? PortThread.done()
-                                    : sender.mayWrite(List.of(
-                                            Sender.service(before.description().service()))))
-                            .thenCompose(allowed -> keep(id, before, after))
-                            .thenAccept(kept -> {
-                                seen.add(make(id, after).toCompletableFuture());
-                                if (sender != null) {
-                                    sender.did(action, "instance " + Refusal.quoted(id));
-                                }
-                            });
+                                    : sender.mayWrite(List.of(Sender.service(own.description.service()))))
+                            .thenCompose(allowed -> {
+                                Kept before = current(id);
+                                Kept after = edit.apply(before);
+                                return keep(id, before, after).thenAccept(kept -> {
+                                    seen.add(make(id, after).toCompletableFuture());
+                                    if (sender != null && (before != null || after != null)) {
+                                        sender.did(action, "instance " + Refusal.quoted(id));
+                                    }
+                                });
+                            })
+                            .whenComplete((made, failure) -> room.settle(id, current(id)));
                 })
                 .thenCompose(made -> thread.within(
                         PUBLICATION,
@@ -219,31 +240,26 @@ public final class Agent {
     }
 
     private CompletionStage<Void> keep(String id, @Nullable Kept before, @Nullable Kept after) {
-        if (after != null) {
-            requireRoom(after, before);
+        if (after == null) {
+            return before == null && !records.isOutdated(id) ? PortThread.done() : records.write(id, null);
         }
-        boolean isSame = before != null && after != null && before.encode().equals(after.encode());
-        return isSame ? PortThread.done() : records.write(id, after);
-    }
-
-    private void requireRoom(Kept kept, @Nullable Kept before) {
-        Description description = kept.description();
-        if (before == null && instances.size() >= MOST) {
-            throw new Refusal(
-                    429, "this node has " + MOST + " instances, the limit: register further ones at other nodes");
+        Bytes record = after.encode();
+        if (before != null && before.encode().equals(record) && !records.isOutdated(id)) {
+            return PortThread.done();
         }
-        for (Kept.Check check : kept.checks()) {
-            LocalInstance other = byCheck.get(check.definition().id());
-            Refusal.require(
-                    other == null || other.description.id().equals(description.id()),
-                    "Invalid check: another instance has a check with the id "
-                            + Refusal.quoted(check.definition().id()));
-        }
+        // The stored form has all defaults, so it may be beyond a limit that the request was not.
+        var unused = Kept.decode(record);
+        Description description = after.description();
         boolean isNew = before == null || !before.description().service().equals(description.service());
         Refusal.require(
                 !isNew || !view.hasOther(description.service(), idInCatalogue(description), description.id()),
                 "another program of this node has registered " + Refusal.quoted(description.id())
                         + ": choose another id");
+        room.claim(after);
+        return records.write(id, after)
+                .thenCompose(written -> isNew
+                        ? maintenances.markAhead(description.definition(), idInCatalogue(description))
+                        : PortThread.done());
     }
 
     private String idInCatalogue(Description description) {
@@ -309,7 +325,7 @@ public final class Agent {
             if (goesOn) {
                 before.remove(each.definition().id());
             } else if (!isClosed) {
-                check.start(known);
+                check.start(known, each.health());
             }
         }
         before.values().forEach(RunningCheck::stop);
@@ -330,10 +346,15 @@ public final class Agent {
             RunningCheck check = Objects.requireNonNull(own.checks.get(id));
             boolean changes = check.result().health() != outcome.health();
             check.report(outcome);
-            return changes
-                    ? thread.within(REPORT, seen(own).exceptionally(failure -> null))
-                            .thenAccept(inTime -> {})
-                    : PortThread.done();
+            boolean fails = outcome.health() == Health.CRITICAL;
+            if (!changes && !fails) {
+                return PortThread.done();
+            }
+            CompletableFuture<?> both = CompletableFuture.allOf(
+                    records.save(own.description.id()).toCompletableFuture(),
+                    (changes ? seen(own) : PortThread.done()).toCompletableFuture());
+            return thread.within(fails ? FAILURE : REPORT, both.exceptionally(failure -> null))
+                    .thenAccept(inTime -> {});
         });
     }
 

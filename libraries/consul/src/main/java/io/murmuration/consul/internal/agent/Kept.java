@@ -11,6 +11,7 @@ import io.murmuration.consul.internal.check.Network;
 import io.murmuration.services.api.Health;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,9 +28,12 @@ record Kept(Description description, List<Check> checks) {
     /**
      * A check, and who has registered it.
      *
-     * @param health with which it begins after a restart
+     * @param health with which it begins
      */
     record Check(CheckDefinition definition, InetAddress client, Health health) {}
+
+    /** A health is stored as its place here: a full store takes a change that keeps the size. */
+    private static final List<Health> HEALTH = List.of(Health.PASSING, Health.WARNING, Health.CRITICAL);
 
     /** Reads what {@link #encode} has written. Fields of later releases are left out. */
     static Kept decode(Bytes value) {
@@ -41,7 +45,9 @@ record Kept(Description description, List<Check> checks) {
                     check.path("ID").asText(),
                     check.path("Name").asText());
             checks.add(new Check(
-                    definition, Network.parse(check.path("Client").asText()).address(), definition.first()));
+                    definition,
+                    Network.parse(check.path("Client").asText()).address(),
+                    HEALTH.get(check.path("Health").asInt(HEALTH.indexOf(Health.CRITICAL)))));
         }
         return new Kept(Description.parse(new Fields(json.path("Service"))), checks);
     }
@@ -51,13 +57,37 @@ record Kept(Description description, List<Check> checks) {
         ArrayNode all = json.putArray("Checks");
         for (Check check : checks) {
             // An id that was made of the instance's may be longer than one that a client can give.
+            // HTTP and TCP checks have no health to keep: they run as soon as the node starts.
             all.addObject()
+                    .put("Health", HEALTH.indexOf(check.definition.probe() == null ? check.health : Health.CRITICAL))
                     .put("ID", check.definition.id())
                     .put("Name", check.definition.name())
                     .put("Client", NetUtil.toAddressString(check.client))
-                    .set("Check", check.definition.json(check.health).remove(List.of("CheckID", "Name")));
+                    .set(
+                            "Check",
+                            check.definition.json(check.definition.first()).remove(List.of("CheckID", "Name")));
         }
         return Bytes.wrap(Json.write(json));
+    }
+
+    List<String> checkIds() {
+        return checks.stream().map(check -> check.definition.id()).toList();
+    }
+
+    /** Returns whether a program must report in time, or else a check will fail. */
+    boolean awaitsReports() {
+        return checks.stream().anyMatch(check -> check.definition.probe() == null && check.health != Health.CRITICAL);
+    }
+
+    /** Returns this registration after a time without reports. */
+    Kept after(Duration silence) {
+        return new Kept(
+                description,
+                checks.stream()
+                        .map(check -> silence.compareTo(check.definition.interval()) > 0
+                                ? new Check(check.definition, check.client, Health.CRITICAL)
+                                : check)
+                        .toList());
     }
 
     /** Returns this registration with these checks, too. They replace those with their ids. */

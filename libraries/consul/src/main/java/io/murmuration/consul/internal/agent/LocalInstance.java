@@ -38,7 +38,6 @@ final class LocalInstance {
         this.thread = thread;
     }
 
-    /** HTTP and TCP checks have no health to keep: they run as soon as the node starts. */
     Kept kept() {
         return new Kept(
                 description,
@@ -46,9 +45,7 @@ final class LocalInstance {
                         .map(check -> new Kept.Check(
                                 check.definition(),
                                 check.client(),
-                                check.definition().probe() == null
-                                        ? check.result().health()
-                                        : check.definition().first()))
+                                check.result().health()))
                         .toList());
     }
 

@@ -17,6 +17,8 @@ import io.murmuration.consul.internal.catalog.InstanceEntry;
 import io.murmuration.consul.internal.check.CheckDefinition;
 import io.murmuration.consul.internal.rights.Sender;
 import io.murmuration.services.Services;
+import io.murmuration.services.api.Health;
+import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
@@ -102,6 +104,26 @@ public final class Maintenances {
     private String reasonOfNode() {
         KeyValue entry = view.maintenanceOf(node);
         return entry == null ? "" : CatalogView.OF_NODE + entry.value().utf8();
+    }
+
+    /**
+     * Marks an instance before it is published, if this node is in maintenance. Never fails: the
+     * mark then follows the instance.
+     */
+    CompletionStage<Void> markAhead(ServiceDefinition definition, String id) {
+        KeyValue entry = view.maintenanceOf(node);
+        if (entry == null) {
+            return PortThread.done();
+        }
+        Bytes mark = Maintenance.key(definition.service(), id);
+        String address = definition.address().isEmpty() ? node : definition.address();
+        ServiceInstance instance = new ServiceInstance(
+                definition.service(), id, address, definition.port(), Map.of(), node, 0, Health.CRITICAL, "");
+        Txn txn = new Txn(
+                List.of(Compare.unchangedSince(entry.key(), entry.modRevision()), Compare.absent(mark)),
+                List.of(Op.put(mark, Maintenance.encode(instance, reasonOfNode()))),
+                List.of());
+        return thread.take(kv.commitRecipe(txn)).handle((result, failure) -> null);
     }
 
     /** The view has changed, so an instance may lack its mark. */

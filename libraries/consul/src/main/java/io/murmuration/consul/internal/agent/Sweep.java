@@ -49,11 +49,13 @@ public final class Sweep {
 
     public CompletionStage<Void> run() {
         Set<String> nodes = new TreeSet<>();
-        return names(ConsulKeys.REGISTRATIONS, Bytes.EMPTY, nodes)
+        // The flags first: a full store refuses the note that a node is absent.
+        return flags(ConsulKeys.FLAGS)
+                .thenCompose(swept -> names(ConsulKeys.REGISTRATIONS, Bytes.EMPTY, nodes))
+                .thenCompose(found -> names(ConsulKeys.RUNNING, Bytes.EMPTY, nodes))
                 .thenCompose(found -> names(ConsulKeys.MAINTENANCE, Bytes.EMPTY, nodes))
                 .thenCompose(found -> names(ConsulKeys.ABSENT, Bytes.EMPTY, nodes))
-                .thenCompose(found -> each(nodes, this::node))
-                .thenCompose(swept -> flags(ConsulKeys.FLAGS));
+                .thenCompose(found -> each(nodes, this::node));
     }
 
     private CompletionStage<List<KeyValue>> first(int count, Bytes prefix, Bytes from) {
@@ -103,8 +105,11 @@ public final class Sweep {
                     .forEach(mark -> marks.put(mark, delete(mark)));
             return Maintenances.write(kv, thread, view, still, marks)
                     .thenCompose(done -> registrations(ConsulKeys.registration(name, ""), still))
-                    .thenCompose(
-                            done -> commit(Txn.onlyIf(still, delete(ConsulKeys.maintenance(name)), delete(absent))));
+                    .thenCompose(done -> commit(Txn.onlyIf(
+                            still,
+                            delete(ConsulKeys.maintenance(name)),
+                            delete(ConsulKeys.running(name)),
+                            delete(absent))));
         });
     }
 

@@ -126,7 +126,7 @@ public final class CatalogView implements AutoCloseable {
     private void changed(Collection<Bytes> keys, long revision) {
         if (!hasBegun) {
             hasBegun = true;
-            indexes.begin(revision - 1);
+            indexes.begin(revision);
         }
         Set<Bytes> instances = new LinkedHashSet<>();
         for (Bytes stored : keys) {

@@ -14,6 +14,9 @@ public final class ConsulKeys {
     /** Before the name of a node that has such keys and is no member. The value says since when. */
     public static final Bytes ABSENT = Bytes.of("/_consul/absent/");
 
+    /** Before the name of a node that has registrations. The value says when it last ran. */
+    public static final Bytes RUNNING = Bytes.of("/_consul/running/");
+
     /** Before a key that has flags. They count while both keys have the same revision. */
     public static final Bytes FLAGS = Bytes.of("/_consul/flags/");
 
@@ -21,6 +24,10 @@ public final class ConsulKeys {
 
     public static Bytes maintenance(String node) {
         return MAINTENANCE.concat(Bytes.of(node));
+    }
+
+    public static Bytes running(String node) {
+        return RUNNING.concat(Bytes.of(node));
     }
 
     /** Returns the key of a registration; for an empty id, the prefix of all of the node. */

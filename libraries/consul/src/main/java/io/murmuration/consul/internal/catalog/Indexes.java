@@ -44,6 +44,9 @@ public final class Indexes {
     /** The index of the subjects that have none of their own. */
     private long others = 1;
 
+    /** Whether the next changes are what the first read has found. */
+    private boolean isFirst;
+
     Indexes(PortThread thread) {
         this.thread = thread;
     }
@@ -65,19 +68,21 @@ public final class Indexes {
     /** The catalogue was first read at this revision, so it may have changed until then. */
     void begin(long revision) {
         others = Math.max(others, revision);
+        isFirst = true;
     }
 
     /** Raises the indexes of subjects, and wakes who waits for them. */
     void raise(Collection<String> subjects, long revision, Predicate<String> exists) {
         List<Runnable> woken = new ArrayList<>();
         for (String subject : subjects) {
-            indexes.put(subject, Math.max(of(subject) + 1, revision));
+            indexes.put(subject, isFirst ? others : Math.max(of(subject) + 1, revision));
             gone.remove(subject);
             if (!exists.test(subject)) {
                 gone.add(subject);
             }
             woken.addAll(waiting.getOrDefault(subject, Set.of()));
         }
+        isFirst = false;
         for (Iterator<String> eldest = gone.iterator(); gone.size() > GONE; eldest.remove()) {
             others = Math.max(others, Objects.requireNonNull(indexes.remove(eldest.next())));
         }

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.InstanceCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,13 @@ public final class InstanceEntry {
     /** Returns the id that Consul's clients know. */
     public String id() {
         return details.id();
+    }
+
+    /** Returns whether it was registered at Consul's port. */
+    public boolean isFromPort() {
+        return !InstanceCodec.stored(InstanceCodec.key(instance.service(), instance.id()), stored.value())
+                .details()
+                .isEmpty();
     }
 
     public NodeEntry node() {

@@ -45,12 +45,12 @@ public final class RunningCheck {
         outcome = new CheckOutcome(definition.first(), "");
     }
 
-    /** Starts it, with the result of the check that it replaces, if any. */
-    public void start(@Nullable RunningCheck before) {
-        outcome = before == null ? outcome : before.outcome;
-        planRemoval();
+    /** Starts it, with the result of the check that it replaces, or else with this health. */
+    public void start(@Nullable RunningCheck before, Health first) {
+        outcome = before == null ? new CheckOutcome(first, "") : before.outcome;
         Probe probe = definition.probe();
         if (probe == null) {
+            planRemoval();
             awaitReport(definition.interval(), false);
         } else {
             run(probe, true);
@@ -73,6 +73,8 @@ public final class RunningCheck {
                         : 0;
                 callOff = thread.after(interval.minusNanos(early), () -> run(probe, false));
                 count(seen);
+                // Not earlier: a check that has waited for its first run has not failed.
+                planRemoval();
             }
         });
     }

@@ -49,6 +49,9 @@ final class Server {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration SWEEP = Duration.ofHours(1);
 
+    /** Transient instances may all live for less than an hour. */
+    private static final Duration FIRST_SWEEP = Duration.ofMinutes(5);
+
     /** A request waits so long for the registrations of this node. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
@@ -89,10 +92,11 @@ final class Server {
         members = services.members();
         view = new CatalogView(kv, thread, settings.datacenter(), members);
         datacenters = new Datacenters(kv, thread, settings.datacenter(), view);
-        agent = new Agent(kv, services, thread, prober, view);
         maintenances = new Maintenances(kv, services, thread, view);
         LongSupplier wallMicros = Surroundings.of(system).wallMicros();
-        sweep = new Sweep(kv, thread, view, () -> wallMicros.getAsLong() / 1_000);
+        LongSupplier wallMillis = () -> wallMicros.getAsLong() / 1_000;
+        agent = new Agent(kv, services, new Agent.Parts(thread, prober, view, maintenances), wallMillis);
+        sweep = new Sweep(kv, thread, view, wallMillis);
         senders = new Senders(coordination, thread, keys);
         status = new StatusRoutes(coordination, thread, datacenters);
         kvRoutes = new KvRoutes(kv, thread, datacenters, settings.memoryBytes() / 4);
@@ -137,7 +141,7 @@ final class Server {
                         waitsFor = "";
                         List.copyOf(early).forEach(Runnable::run);
                         maintenances.viewChanged();
-                        thread.after(SWEEP, this::sweep);
+                        thread.after(FIRST_SWEEP, this::sweep);
                     } else {
                         waitsFor = String.valueOf(GroupClient.causeOf(failure).getMessage());
                         thread.after(TICK, this::restore);

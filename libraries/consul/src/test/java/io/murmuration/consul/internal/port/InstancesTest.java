@@ -307,10 +307,10 @@ class InstancesTest {
 
         sweep.accept(0);
         sweep.accept(71);
-        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(4);
+        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(6);
         sweep.accept(72);
 
-        assertThat(keys(Bytes.of("/_consul/"))).isOne();
+        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(2);
         assertThat(cluster.await(services.list("web")))
                 .extracting(ServiceInstance::node)
                 .containsExactly(cluster.node(2).name());
