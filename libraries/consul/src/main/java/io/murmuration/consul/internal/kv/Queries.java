@@ -82,7 +82,7 @@ final class Queries {
 
     /**
      * Waits for a client that takes the newest {@code ModifyIndex} of a prefix as its index. Only
-     * the history tells whether it has missed a deletion. Without that, its index counts as foreign.
+     * the history tells whether it has missed a deletion. Without that, its index is foreign.
      */
     private CompletionStage<Long> afterNewest(Found found, Request request) {
         return change(found.selection, found.newest(), request, false)
