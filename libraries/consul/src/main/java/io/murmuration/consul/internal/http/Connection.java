@@ -6,6 +6,7 @@ import io.murmuration.consul.internal.call.Body;
 import io.murmuration.consul.internal.call.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -50,10 +51,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Consul's limit for a value. */
     static final int BODY_BYTES = 512 << 10;
 
-    /**
-     * An answer is written in pieces of this size, each when the socket has taken the one before.
-     */
-    private static final int PIECE_BYTES = 128 << 10;
+    /** The heap of a decoded line beyond its text. */
+    private static final int LINE_BYTES = 100;
+
+    /** The codec keeps a buffer for the longest line, so a longer one ends its connection. */
+    private static final int KEPT_LINE = 2 << 10;
 
     /** A client that sends or takes no byte of a request or answer for so long is gone. */
     private static final long STALLED_NANOS = Duration.ofSeconds(60).toNanos();
@@ -86,6 +88,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable HttpRequest head;
     private ByteArrayOutputStream received = new ByteArrayOutputStream(0);
     private long takenBytes;
+
+    /** What the head of this request takes, and all that has come of later ones. */
+    private long headBytes;
+
     private @Nullable Request handled;
     private @Nullable Body sent;
     private int part;
@@ -94,6 +100,38 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Connection(Listener port, Channel channel) {
         this.port = port;
         this.channel = channel;
+    }
+
+    /** Returns what counts the bytes before the codec, which holds a head until it is whole. */
+    ChannelHandler counter() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                if (state != State.LINGERING && (state == State.READING || hasRoomFor((ByteBuf) message))) {
+                    context.fireChannelRead(message);
+                } else {
+                    ReferenceCountUtil.release(message);
+                }
+            }
+        };
+    }
+
+    private boolean hasRoomFor(ByteBuf bytes) {
+        long lines = 0;
+        for (int at = bytes.readerIndex(); at < bytes.writerIndex(); at++) {
+            lines += bytes.getByte(at) == '\n' ? 1 : 0;
+        }
+        // The text is in the codec's buffer, and in the decoded line.
+        long more = 2L * bytes.readableBytes() + LINE_BYTES * lines;
+        if (port.memory.take(more, headBytes + more)) {
+            headBytes += more;
+            return true;
+        } else if (state == State.IDLE) {
+            refuse(NO_ROOM);
+        } else {
+            close();
+        }
+        return false;
     }
 
     @Override
@@ -129,6 +167,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (next instanceof HttpRequest request) {
             head = request;
             state = State.READING;
+            isClosing |= request.uri().length() > KEPT_LINE;
+            request.headers().forEach(header -> isClosing |= header.getValue().length() > KEPT_LINE);
             if (HttpUtil.getContentLength(request, 0L) > BODY_BYTES) {
                 refuse(TOO_LARGE);
             } else if (HttpUtil.is100ContinueExpected(request)) {
@@ -224,7 +264,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void write(Body body) {
         progressNanos = System.nanoTime();
         List<byte[]> parts = body.parts();
-        ByteBuf piece = channel.alloc().ioBuffer((int) Math.min(body.size(), PIECE_BYTES));
+        int most = port.memory.takePiece(body.size());
+        ByteBuf piece = channel.alloc().ioBuffer((int) Math.min(body.size(), most));
         while (part < parts.size() && (piece.isWritable() || parts.get(part).length == 0)) {
             byte[] bytes = parts.get(part);
             int count = Math.min(bytes.length - offset, piece.writableBytes());
@@ -238,6 +279,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         boolean isLast = part == parts.size();
         var unused = channel.writeAndFlush(isLast ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece))
                 .addListener(written -> {
+                    port.memory.freePiece(most);
                     if (!written.isSuccess()) {
                         abort();
                     } else {
@@ -250,6 +292,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void answered() {
         freeAnswer();
         head = null;
+        // A request is at least two messages: its head, and the end of its body.
+        freeHeads(isClosing ? headBytes : headBytes * 2 / (waiting.size() + 2));
         progressNanos = System.nanoTime();
         if (!isClosing) {
             state = State.IDLE;
@@ -302,6 +346,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         state = State.LINGERING;
         dropWaiting();
         freeRequest();
+        freeHeads(headBytes);
         freeAnswer();
         port.closed(this);
         if (handled != null) {
@@ -318,6 +363,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         port.memory.free(takenBytes);
         takenBytes = 0;
         received = new ByteArrayOutputStream(0);
+    }
+
+    private void freeHeads(long bytes) {
+        port.memory.free(bytes);
+        headBytes -= bytes;
     }
 
     private void freeAnswer() {

@@ -42,6 +42,9 @@ public final class Listener {
     /** Of the first line, which may have the longest key in escapes, and of all headers. */
     private static final int HEAD_BYTES = 16 << 10;
 
+    /** There is one connection for so many bytes of the memory, which is an eighth of the heap. */
+    private static final int CONNECTION_BYTES = 3 << 10;
+
     private static final int BACKLOG = 4_096;
 
     /**
@@ -71,7 +74,7 @@ public final class Listener {
             PortThread thread, Function<Request, CompletionStage<Answer>> api, Bounds bounds, @Nullable LiveKeys keys) {
         this.thread = thread;
         this.api = api;
-        most = bounds.connections();
+        most = (int) Math.min(bounds.connections(), bounds.memoryBytes() / CONNECTION_BYTES);
         memory = new ClientMemory(bounds.memoryBytes());
         tls = keys == null ? null : keys.renewedContext();
     }
@@ -109,7 +112,10 @@ public final class Listener {
 
     private void accept(Channel channel) {
         if (connections.size() >= most || isClosing) {
-            warn("the port has " + most + " connections, see murmuration.consul.max-connections", channel);
+            warn(
+                    "the port has " + most
+                            + " connections, as many as murmuration.consul.max-connections and the heap allow",
+                    channel);
             var unused = channel.close();
             return;
         }
@@ -125,7 +131,7 @@ public final class Listener {
         connections.add(connection);
         HttpDecoderConfig limits =
                 new HttpDecoderConfig().setMaxInitialLineLength(HEAD_BYTES).setMaxHeaderSize(HEAD_BYTES);
-        channel.pipeline().addLast(new HttpServerCodec(limits), connection);
+        channel.pipeline().addLast(connection.counter(), new HttpServerCodec(limits), connection);
     }
 
     /** Logs why a connection is closed, at most once between two ticks. */
