@@ -52,7 +52,7 @@ public final class Agent {
 
     private final Services services;
     private final Maintenances maintenances;
-    private final Room room = new Room();
+    private final Room room;
     private final PortThread thread;
     private final Prober prober;
     private final CatalogView view;
@@ -65,7 +65,9 @@ public final class Agent {
     /** What the agent works with. */
     public record Parts(PortThread thread, Prober prober, CatalogView view, Maintenances maintenances) {}
 
-    public Agent(Kv kv, Services services, Parts parts, LongSupplier wallMillis) {
+    /** @param mostBytes of heap for the instances of all nodes */
+    public Agent(Kv kv, Services services, Parts parts, LongSupplier wallMillis, long mostBytes) {
+        room = new Room(mostBytes);
         this.services = services;
         thread = parts.thread;
         prober = parts.prober;
@@ -255,7 +257,7 @@ public final class Agent {
                 !isNew || !view.hasOther(description.service(), idInCatalogue(description), description.id()),
                 "another program of this node has registered " + Refusal.quoted(description.id())
                         + ": choose another id");
-        room.claim(after);
+        room.claim(after, view.heapBytesBeside(node));
         return records.write(id, after)
                 .thenCompose(written -> isNew
                         ? maintenances.markAhead(description.definition(), idInCatalogue(description))
@@ -345,7 +347,7 @@ public final class Agent {
             LocalInstance own = ownerOfTtl(id);
             RunningCheck check = Objects.requireNonNull(own.checks.get(id));
             boolean changes = check.result().health() != outcome.health();
-            check.report(outcome);
+            check.report(room.fit(id, outcome));
             boolean fails = outcome.health() == Health.CRITICAL;
             if (!changes && !fails) {
                 return PortThread.done();

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ public final class Maintenances {
     private final CatalogView view;
     private final String node;
     private boolean isPlanned;
+    private CompletionStage<Void> lastTurn = PortThread.done();
 
     public Maintenances(Kv kv, Services services, PortThread thread, CatalogView view) {
         this.kv = kv;
@@ -96,7 +98,7 @@ public final class Maintenances {
                     sender.did(enable ? "begin maintenance" : "end maintenance", "node " + node);
                     return view.caughtUp("");
                 })
-                .thenCompose(seen -> adjustMarks())
+                .thenCompose(seen -> inTurn(this::adjustMarks))
                 .thenCompose(adjusted -> view.caughtUp(""));
     }
 
@@ -135,19 +137,28 @@ public final class Maintenances {
         }
     }
 
+    /** One adjustment at a time: each has the writes for all instances, and changes the view. */
+    private CompletionStage<Void> inTurn(Supplier<CompletionStage<Void>> adjustment) {
+        lastTurn = lastTurn.exceptionally(failure -> null).thenComposeAsync(ended -> adjustment.get(), thread);
+        return lastTurn;
+    }
+
     private void plan(Duration delay) {
         isPlanned = true;
         thread.after(delay, () -> {
-            isPlanned = false;
-            adjustMarks().exceptionally(failure -> {
-                LOG.warn(
-                        "maintenance of this node not passed on to its instances yet: {}",
-                        GroupClient.causeOf(failure).getMessage());
-                if (!isPlanned) {
-                    plan(RETRY);
-                }
-                return null;
-            });
+            inTurn(() -> {
+                        isPlanned = false;
+                        return adjustMarks();
+                    })
+                    .exceptionally(failure -> {
+                        LOG.warn(
+                                "maintenance of this node not passed on to its instances yet: {}",
+                                GroupClient.causeOf(failure).getMessage());
+                        if (!isPlanned) {
+                            plan(RETRY);
+                        }
+                        return null;
+                    });
         });
     }
 

@@ -62,6 +62,9 @@ public final class CatalogView implements AutoCloseable {
     private final Map<String, SortedMap<String, Integer>> tags = new HashMap<>();
     private final SortedMap<String, NodeEntry> nodes = new TreeMap<>();
     private final Set<Bytes> marks = new LinkedHashSet<>();
+    /** By node. */
+    private final Map<String, Long> heapBytes = new HashMap<>();
+
     private Runnable listener = () -> {};
     private boolean hasBegun;
 
@@ -213,6 +216,8 @@ public final class CatalogView implements AutoCloseable {
         if (!sizes.containsKey(service)) {
             tags.remove(service);
         }
+        heapBytes.merge(
+                entry.node().name(), step * entry.heapBytes(), (old, more) -> old + more == 0 ? null : old + more);
         subjects.addAll(subjectsOf(entry));
         subjects.add(Indexes.CHECKS);
     }
@@ -310,6 +315,11 @@ public final class CatalogView implements AutoCloseable {
     /** Returns the keys of a service in this store; for an empty name, of all. */
     public KeyRange keysOf(String service) {
         return KeyRange.prefix(root.concat(InstanceCodec.prefix(service)));
+    }
+
+    /** Returns about the most heap that the instances of all other nodes take here. */
+    public long heapBytesBeside(String node) {
+        return heapBytes.values().stream().mapToLong(Long::longValue).sum() - heapBytes.getOrDefault(node, 0L);
     }
 
     public String datacenter() {

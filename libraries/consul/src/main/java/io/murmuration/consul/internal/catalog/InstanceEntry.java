@@ -2,6 +2,7 @@ package io.murmuration.consul.internal.catalog;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.services.api.Health;
@@ -46,6 +47,21 @@ public final class InstanceEntry {
         }
         checks = List.copyOf(all);
         health = node.maintenance().isEmpty() ? CheckResult.worst(checks) : Health.CRITICAL;
+    }
+
+    /**
+     * Returns about the most heap that an entry takes with all its JSON, in which each check repeats the tags.
+     *
+     * @param bytes of its stored form
+     */
+    public static long heapBytes(int bytes, List<String> tags, int metadata, int checks) {
+        long ofTags = tags.stream().mapToLong(tag -> Bytes.of(tag).size() + 3L).sum();
+        return 1_000 + 4L * bytes + 48L * (tags.size() + 2L * metadata) + (2 + 2L * checks) * (ofTags + 250);
+    }
+
+    long heapBytes() {
+        return heapBytes(
+                stored.value().size(), instance.tags(), instance.metadata().size(), checks.size());
     }
 
     /** Returns this entry with newer results of its checks. */

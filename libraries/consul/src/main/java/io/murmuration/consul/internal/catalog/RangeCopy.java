@@ -14,6 +14,8 @@ import io.murmuration.consul.internal.call.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,8 @@ public final class RangeCopy implements AutoCloseable {
     private final Listener listener;
     private final RangeFollower follower;
     private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private final Set<KeyRange> reading = new HashSet<>();
+    private final Map<KeyRange, CompletableFuture<CompletionStage<Void>>> nextReads = new HashMap<>();
     private NavigableMap<Bytes, KeyValue> entries = new TreeMap<>();
     private long revision;
     private boolean isComplete;
@@ -132,7 +136,28 @@ public final class RangeCopy implements AutoCloseable {
 
     /** Completed when the copy has all changes of this range that were made before the call. */
     public CompletionStage<Void> caughtUp(KeyRange range) {
+        if (reading.add(range)) {
+            return catchUp(range);
+        }
+        return nextReads
+                .computeIfAbsent(range, first -> new CompletableFuture<>())
+                .thenCompose(next -> next);
+    }
+
+    /** The callers that come during a read share the next one: a range may be large. */
+    private CompletionStage<Void> catchUp(KeyRange range) {
         return thread.take(PagedRead.read(kv, range))
+                .whenComplete((read, failure) -> {
+                    CompletableFuture<CompletionStage<Void>> next = nextReads.remove(range);
+                    if (next != null && failure == null) {
+                        next.complete(catchUp(range));
+                        return;
+                    }
+                    reading.remove(range);
+                    if (next != null) {
+                        next.completeExceptionally(failure);
+                    }
+                })
                 .thenCompose(read -> until(() -> isComplete && (revision >= read.revision() || has(range, read))));
     }
 

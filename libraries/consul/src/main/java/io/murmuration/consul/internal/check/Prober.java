@@ -13,10 +13,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Runs HTTP and TCP checks, a bounded number at a time. For the port's thread. */
+/**
+ * Runs HTTP and TCP checks, a bounded number at a time. Those whose last run was slow get only half
+ * of the places, so that programs that hang do not delay the checks of the others. For the port's thread.
+ */
 public final class Prober {
 
-    private static final int AT_ONCE = 256;
+    /** A run with TLS takes as much heap as so many others. */
+    private static final int TLS_PLACES = 8;
+
+    private static final Duration SLOW = Duration.ofSeconds(1);
 
     /** Does the work of one run on the network. */
     @FunctionalInterface
@@ -30,9 +36,13 @@ public final class Prober {
     private final PortThread thread;
     private final Targets targets;
     private final Queue<Runnable> late = new ArrayDeque<>();
+    private final Queue<Runnable> lateAndSlow = new ArrayDeque<>();
+    private final int atOnce;
     private int running;
+    private int runningSlow;
 
-    public Prober(Connector connector, PortThread thread, Targets targets) {
+    public Prober(Connector connector, PortThread thread, Targets targets, int atOnce) {
+        this.atOnce = atOnce;
         this.connector = connector;
         this.thread = thread;
         this.targets = targets;
@@ -45,16 +55,27 @@ public final class Prober {
                 .thenAccept(inTime -> {});
     }
 
+    /** Learns the result of a run, and whether that was slow. */
+    @FunctionalInterface
+    interface Done {
+        void accept(CheckOutcome outcome, boolean wasSlow);
+    }
+
     /** Runs a check when it is its turn, if it is still wanted then. */
-    void run(Probe probe, InetAddress client, BooleanSupplier isWanted, Consumer<CheckOutcome> done) {
-        late.add(() -> {
+    void run(Probe probe, InetAddress client, boolean isSlow, BooleanSupplier isWanted, Done done) {
+        int places = probe.http() != null && probe.http().hasTls() ? TLS_PLACES : 1;
+        int slow = isSlow ? places : 0;
+        (isSlow ? lateAndSlow : late).add(() -> {
             if (isWanted.getAsBoolean()) {
-                running++;
+                running += places;
+                runningSlow += slow;
+                long begun = thread.nowNanos();
                 attempt(probe, client)
                         .thenAcceptAsync(
                                 outcome -> {
-                                    running--;
-                                    done.accept(outcome);
+                                    running -= places;
+                                    runningSlow -= slow;
+                                    done.accept(outcome, thread.nowNanos() - begun >= SLOW.toNanos());
                                     proceed();
                                 },
                                 thread);
@@ -64,14 +85,18 @@ public final class Prober {
     }
 
     private void proceed() {
-        while (running < AT_ONCE && !late.isEmpty()) {
-            late.remove().run();
+        while (running < atOnce) {
+            Runnable next = runningSlow < atOnce / 2 && !lateAndSlow.isEmpty() ? lateAndSlow.poll() : late.poll();
+            if (next == null) {
+                return;
+            }
+            next.run();
         }
     }
 
     /** Returns how many checks wait, because too many run. */
     public int late() {
-        return late.size();
+        return late.size() + lateAndSlow.size();
     }
 
     private CompletionStage<CheckOutcome> attempt(Probe probe, InetAddress client) {

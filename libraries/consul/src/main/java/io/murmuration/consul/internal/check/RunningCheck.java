@@ -53,7 +53,7 @@ public final class RunningCheck {
             planRemoval();
             awaitReport(definition.interval(), false);
         } else {
-            run(probe, true);
+            run(probe, true, false);
         }
     }
 
@@ -63,15 +63,15 @@ public final class RunningCheck {
         planRemoval();
     }
 
-    private void run(Probe probe, boolean isFirst) {
-        prober.run(probe, client, () -> !isStopped, seen -> {
+    private void run(Probe probe, boolean isFirst, boolean isSlow) {
+        prober.run(probe, client, isSlow, () -> !isStopped, (seen, wasSlow) -> {
             if (!isStopped) {
                 // Checks that have started together do not run together again.
                 Duration interval = definition.interval();
                 long early = isFirst
                         ? Math.floorMod(definition.id().hashCode() * 0x9E3779B97F4A7C15L, interval.toNanos() / 2)
                         : 0;
-                callOff = thread.after(interval.minusNanos(early), () -> run(probe, false));
+                callOff = thread.after(interval.minusNanos(early), () -> run(probe, false, wasSlow));
                 count(seen);
                 // Not earlier: a check that has waited for its first run has not failed.
                 planRemoval();

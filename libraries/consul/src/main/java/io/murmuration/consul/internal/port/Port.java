@@ -34,7 +34,8 @@ public final class Port {
                 settings.checkNetworks(),
                 InetAddress::getAllByName,
                 system.dispatchers().lookup(Aside.CHECKS));
-        server = new Server(system, settings, thread, new Prober(ProbeRun.on(loop), thread, targets));
+        server = new Server(
+                system, settings, thread, new Prober(ProbeRun.on(loop), thread, targets, settings.checksAtOnce()));
         listener = new Listener(
                 thread,
                 server::answer,

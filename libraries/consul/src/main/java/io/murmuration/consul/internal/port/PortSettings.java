@@ -61,6 +61,16 @@ public record PortSettings(
                 HeapShares.of(application).part(8, 8, 1_024));
     }
 
+    /** Returns the heap for the instances of all nodes. */
+    long instanceBytes() {
+        return 2 * memoryBytes;
+    }
+
+    /** Returns how many HTTP and TCP checks run at a time. */
+    int checksAtOnce() {
+        return (int) Math.min(4_096, memoryBytes / (8 << 10));
+    }
+
     private static List<Network> networks(SettingsReader read) {
         List<String> texts = read.textsOrOne("check-networks");
         try {

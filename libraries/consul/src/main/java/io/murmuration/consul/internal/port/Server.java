@@ -95,7 +95,12 @@ final class Server {
         maintenances = new Maintenances(kv, services, thread, view);
         LongSupplier wallMicros = Surroundings.of(system).wallMicros();
         LongSupplier wallMillis = () -> wallMicros.getAsLong() / 1_000;
-        agent = new Agent(kv, services, new Agent.Parts(thread, prober, view, maintenances), wallMillis);
+        agent = new Agent(
+                kv,
+                services,
+                new Agent.Parts(thread, prober, view, maintenances),
+                wallMillis,
+                settings.instanceBytes());
         sweep = new Sweep(kv, thread, view, wallMillis);
         senders = new Senders(coordination, thread, keys);
         status = new StatusRoutes(coordination, thread, datacenters);

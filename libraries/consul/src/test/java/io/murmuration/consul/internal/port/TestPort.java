@@ -85,7 +85,8 @@ final class TestPort {
         Targets targets = new Targets(settings.checkNetworks(), this::lookUp, thread);
         server = cluster.await(CompletableFuture.supplyAsync(
                 () -> {
-                    Server made = new Server(system, settings, thread, new Prober(connector, thread, targets));
+                    Server made = new Server(
+                            system, settings, thread, new Prober(connector, thread, targets, settings.checksAtOnce()));
                     made.start(() -> 0);
                     return made;
                 },

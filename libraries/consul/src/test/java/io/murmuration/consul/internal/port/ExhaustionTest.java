@@ -1,0 +1,107 @@
+package io.murmuration.consul.internal.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.testkit.cluster.Cluster;
+import io.murmuration.testkit.cluster.ClusterSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The port at the limits of its heap, its checks and its store. */
+@Tag("slow")
+class ExhaustionTest {
+
+    private final Cluster cluster =
+            Cluster.start(new ClusterSettings(3, 1, "murmuration.consensus { heap = 64MiB, store.quota = 2MiB }"));
+    private TestPort one = new TestPort(cluster, cluster.node(1));
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void pass(long seconds) {
+        cluster.time().advance(Duration.ofSeconds(seconds));
+    }
+
+    private static String repeated(int times, String text) {
+        return IntStream.range(0, times).mapToObj(text::formatted).collect(Collectors.joining(","));
+    }
+
+    private static TestPort.Reply registerLarge(TestPort port, int id) {
+        return port.call(
+                "PUT",
+                "agent/service/register",
+                "{'Name':'large','ID':'" + id + "','Tags':[" + repeated(256, "'%060d'") + "],'Checks':["
+                        + repeated(16, "{'TTL':'1h'}") + "]}");
+    }
+
+    @Test
+    void theInstancesOfAllNodesTakeAQuarterOfTheHeapAndGiveItBack() {
+        int taken = 0;
+        while (registerLarge(one, taken).status() == 200) {
+            taken++;
+        }
+        assertThat(taken).isBetween(20, 30);
+        assertThat(registerLarge(one, taken).text()).contains("16 MiB", "larger heap");
+        assertThat(registerLarge(one, 0).status()).isEqualTo(200);
+        TestPort two = new TestPort(cluster, cluster.node(2));
+        assertThat(IntStream.range(0, 5).map(id -> registerLarge(two, id).status()))
+                .endsWith(429);
+        IntStream.range(0, 5).forEach(id -> one.put("agent/service/deregister/" + id, ""));
+        assertThat(registerLarge(one, taken).status()).isEqualTo(200);
+    }
+
+    @Test
+    void outputsAreCutWhileManyAreLong() {
+        for (int id = 0; id < 9; id++) {
+            one.register("{'Name':'web','ID':'" + id + "','Checks':[" + repeated(16, "{'TTL':'1h'}") + "]}");
+            for (int check = 1; check <= 16; check++) {
+                one.put("agent/check/fail/service:" + id + ":" + check + "?note=" + "x".repeat(4_096), "");
+            }
+        }
+        assertThat(one.get("agent/checks").json().at("/service:8:1/Output").asText())
+                .hasSize(131);
+        one.put("agent/service/deregister/0", "");
+        one.put("agent/check/fail/service:8:1?note=" + "x".repeat(4_096), "");
+        assertThat(one.get("agent/checks").json().at("/service:8:1/Output").asText())
+                .hasSize(4_096);
+    }
+
+    @Test
+    void checksThatHangDoNotDelayTheOthers() {
+        one.found = null;
+        String hanging = repeated(16, "{'TCP':'127.0.0.1:1','Interval':'1s','Timeout':'10s'}");
+        IntStream.range(0, 100)
+                .forEach(id -> one.register("{'Name':'h','ID':'" + id + "','Checks':[" + hanging + "]}"));
+        pass(25);
+        one.register("{'Name':'web','Check':{'TCP':'127.0.0.1:2','Interval':'1s'}}");
+        assertThat(one.probed).contains("127.0.0.1:2");
+    }
+
+    @Test
+    void aFullStoreKeepsAFailedCheckAndIsEmptiedThroughThePort() {
+        one.register("{'Name':'web','Check':{'TTL':'1h','Status':'passing'}}");
+        int key = 0;
+        for (int size : List.of(200_000, 10_000, 500, 1)) {
+            while (one.call("PUT", "kv/f/" + key, "x".repeat(size)).status() == 200) {
+                key++;
+            }
+        }
+        assertThat(one.call("PUT", "agent/service/register", "{'Name':'new'}").text())
+                .contains("full");
+        one.put("agent/check/fail/service:web?note=" + "x".repeat(1_000), "");
+        cluster.faults().crash(cluster.node(1));
+        cluster.faults().restart(cluster.node(1));
+        one = new TestPort(cluster, cluster.node(1));
+        assertThat(one.get("agent/checks").json().at("/service:web/Status").asText())
+                .isEqualTo("critical");
+        assertThat(one.call("DELETE", "kv/f/?recurse", "").text()).isEqualTo("true");
+        one.register("{'Name':'new'}");
+    }
+}
