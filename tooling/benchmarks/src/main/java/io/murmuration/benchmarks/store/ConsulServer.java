@@ -52,7 +52,7 @@ record ConsulServer(String name, Process process, int port) {
         return new HttpConnection(port);
     }
 
-    /** Waits until a list has so many elements. */
+    /** Waits until a list has so many elements, for as long as their number changes. */
     void await(String request, int elements) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         String last = "";
@@ -63,6 +63,7 @@ record ConsulServer(String name, Process process, int port) {
                 if (found == elements) {
                     return;
                 }
+                begun = last.equals(found + " elements") ? begun : System.nanoTime();
                 last = found + " elements";
             } catch (IOException e) {
                 last = String.valueOf(e.getMessage());
