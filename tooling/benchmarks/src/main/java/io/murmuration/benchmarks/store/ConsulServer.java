@@ -26,7 +26,7 @@ record ConsulServer(String name, Process process, int port) {
         return new ConsulServer(Contenders.OURS, children.start(command, folder, false), port);
     }
 
-    /** Starts a server of Consul with its fastest timing, which takes all connections of the client. */
+    /** Starts a server of Consul with its fastest timing, and room for all connections. */
     static ConsulServer consul(Path folder, FreePorts ports, Children children) throws IOException {
         List<Integer> own = ports.take(3);
         Files.writeString(

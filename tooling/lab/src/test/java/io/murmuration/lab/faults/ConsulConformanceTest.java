@@ -50,7 +50,7 @@ class ConsulConformanceTest {
         int count = cluster.equals(ONE) ? 1 : 3;
         try (ConsulNodes nodes = new ConsulNodes(count, folder)) {
             nodes.start();
-            // A follower, if there is one: its replica learns of a write after the leader has answered.
+            // A follower, if there is one: it learns of a write later than the leader.
             String endpoint = nodes.endpoints().get((nodes.leader() + 1) % count);
 
             Ended ended;
