@@ -8,10 +8,12 @@ import io.murmuration.config.ConfigService;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Locks;
 import io.murmuration.consensus.Murmuration;
+import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.management.Management;
 import io.murmuration.membership.Membership;
 import io.murmuration.micrometer.MurmurationMetrics;
 import io.murmuration.services.Services;
+import io.murmuration.services.internal.ConsulFigures;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -201,17 +203,42 @@ public class MurmurationAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = ZooKeeperClients.PORT)
+    @ConditionalOnClass(name = "io.murmuration.zookeeper.ZooKeeperPort")
     static class ZooKeeper {
+
+        private static final String BEAN = "murmurationZooKeeper";
 
         @Bean
         static BeanFactoryPostProcessor murmurationZooKeeperFinder() {
-            return ZooKeeperClients::find;
+            return beans -> PortClients.find(
+                    beans, BEAN, "org.apache.curator.framework.CuratorFramework", "org.apache.zookeeper.ZooKeeper");
         }
 
-        @Bean(name = ZooKeeperClients.BEAN)
-        ZooKeeperClients murmurationZooKeeper(NodeLifecycle lifecycle, ConfigurableListableBeanFactory beans) {
-            return new ZooKeeperClients(lifecycle.node().system(), beans);
+        @Bean(name = BEAN)
+        PortClients murmurationZooKeeper(NodeLifecycle lifecycle, ConfigurableListableBeanFactory beans) {
+            ActorSystem<?> system = lifecycle.node().system();
+            return new PortClients(BEAN, () -> LocalTree.get(system).isWanted(), beans);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = Consul.REGISTRATION)
+    static class Consul {
+
+        static final String REGISTRATION =
+                "org.springframework.cloud.consul.serviceregistry.ConsulAutoServiceRegistration";
+
+        private static final String BEAN = "murmurationConsul";
+
+        @Bean
+        static BeanFactoryPostProcessor murmurationConsulFinder() {
+            return beans -> PortClients.find(beans, BEAN, REGISTRATION);
+        }
+
+        @Bean(name = BEAN)
+        PortClients murmurationConsul(NodeLifecycle lifecycle, ConfigurableListableBeanFactory beans) {
+            ActorSystem<?> system = lifecycle.node().system();
+            return new PortClients(BEAN, () -> ConsulFigures.of(system).isPresent(), beans);
         }
     }
 

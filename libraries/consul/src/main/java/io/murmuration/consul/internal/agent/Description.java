@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consul.internal.call.Fields;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.catalog.ServiceNames;
 import io.murmuration.consul.internal.check.CheckDefinition;
 import io.murmuration.services.api.ServiceDefinition;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +53,7 @@ public record Description(
         ServiceDefinition definition;
         try {
             definition = new ServiceDefinition(
-                    name,
+                    ServiceNames.inCatalogue(name),
                     idInCatalogue(id),
                     address.replaceFirst("^\\[(.*)]$", "$1"),
                     fields.number("Port"),

@@ -18,6 +18,7 @@ import io.murmuration.consul.internal.catalog.CheckResult;
 import io.murmuration.consul.internal.catalog.Indexes;
 import io.murmuration.consul.internal.catalog.InstanceEntry;
 import io.murmuration.consul.internal.catalog.NodeEntry;
+import io.murmuration.consul.internal.catalog.ServiceNames;
 import io.murmuration.consul.internal.check.CheckDefinition;
 import io.murmuration.consul.internal.check.CheckOutcome;
 import io.murmuration.consul.internal.rights.Sender;
@@ -77,7 +78,7 @@ public final class AgentRoutes {
         routes.add("GET", "agent/service/", ready(this::service));
         routes.add("GET", "agent/health/service/id/", ready(call -> health(call, List.of(known(call)), true)));
         routes.add("GET", "agent/health/service/name/", ready(call -> {
-            String name = call.name("service name");
+            String name = ServiceNames.inCatalogue(call.name("service name"));
             return health(
                     call,
                     agent.entries().stream()

@@ -13,6 +13,7 @@ import io.murmuration.consul.internal.catalog.Datacenters;
 import io.murmuration.consul.internal.catalog.Indexes;
 import io.murmuration.consul.internal.catalog.InstanceEntry;
 import io.murmuration.consul.internal.catalog.NodeEntry;
+import io.murmuration.consul.internal.catalog.ServiceNames;
 import io.murmuration.services.api.Health;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ public final class CatalogRoutes {
     }
 
     private CompletionStage<Answer> ofService(Call call, Function<Stream<InstanceEntry>, Stream<byte[]>> elements) {
-        String name = call.name("service name");
+        String name = ServiceNames.inCatalogue(call.name("service name"));
         List<String> tags = tagsOf(call.request());
         return read(
                 call,
@@ -116,9 +117,7 @@ public final class CatalogRoutes {
         return datacenters
                 .viewOf(request)
                 .thenCompose(view -> mayRead(call, view, service)
-                        .thenCompose(allowed -> request.has("consistent")
-                                ? view.caughtUp(service.contains("/") ? "" : service)
-                                : PortThread.done())
+                        .thenCompose(allowed -> request.has("consistent") ? view.caughtUp(service) : PortThread.done())
                         .thenCompose(current -> view.indexes().await(subject, request))
                         .thenCompose(due -> {
                             Answer answer = made(request, view, subject, body);
@@ -165,7 +164,7 @@ public final class CatalogRoutes {
 
     private static Body services(CatalogView view) {
         ObjectNode json = Json.object();
-        view.services().forEach(service -> json.set(service, Json.of(view.tagsOf(service))));
+        view.services().forEach(service -> json.set(ServiceNames.forClients(service), Json.of(view.tagsOf(service))));
         return Body.of(Json.write(json));
     }
 

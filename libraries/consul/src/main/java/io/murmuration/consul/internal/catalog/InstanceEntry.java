@@ -85,6 +85,10 @@ public final class InstanceEntry {
                 .isEmpty();
     }
 
+    private String name() {
+        return ServiceNames.forClients(instance.service());
+    }
+
     public NodeEntry node() {
         return node;
     }
@@ -129,7 +133,7 @@ public final class InstanceEntry {
     }
 
     public ObjectNode service() {
-        ObjectNode json = Json.object().put("ID", details.id()).put("Service", instance.service());
+        ObjectNode json = Json.object().put("ID", details.id()).put("Service", name());
         json.set("Tags", Json.of(instance.tags()));
         json.put("Address", details.address()).set("Meta", Json.of(instance.metadata()));
         json.put("Port", instance.port()).putObject("Weights").put("Passing", 1).put("Warning", 1);
@@ -146,7 +150,7 @@ public final class InstanceEntry {
 
     /** Returns one of its checks. */
     public ObjectNode json(CheckResult check) {
-        ObjectNode json = node.json(check).put("ServiceID", details.id()).put("ServiceName", instance.service());
+        ObjectNode json = node.json(check).put("ServiceID", details.id()).put("ServiceName", name());
         json.set("ServiceTags", Json.of(instance.tags()));
         return withIndexes(json);
     }
@@ -167,7 +171,7 @@ public final class InstanceEntry {
     /** Returns its element of {@code catalog/service}. */
     public byte[] forCatalog() {
         if (forCatalog == null) {
-            ObjectNode json = node.head().put("ServiceKind", "").put("ServiceName", instance.service());
+            ObjectNode json = node.head().put("ServiceKind", "").put("ServiceName", name());
             json.putObject("NodeMeta");
             ObjectNode service = service().remove(List.of("Service", "CreateIndex", "ModifyIndex"));
             service.fieldNames().forEachRemaining(name -> json.set("Service" + name, service.get(name)));

@@ -88,6 +88,18 @@ class InstancesTest {
     }
 
     @Test
+    void aNameMayHaveSlashes() {
+        one.register("{'Name':'shop/web'}");
+        restartFirst();
+
+        assertThat(two.get("health/service/shop/web?consistent").all("/Service/Service"))
+                .containsExactly("shop/web");
+        assertThat(two.get("catalog/services").text()).isEqualTo("{\"shop/web\":[]}");
+        assertThat(inRotation("shop∕web")).containsExactly(first.name() + ":shop/web");
+        assertThat(cluster.await(services.names())).containsOnlyKeys("shop∕web");
+    }
+
+    @Test
     void theSameIdAtTwoNodesIsTwoInstancesAndEachSurvivesARestart() {
         one.register(WEB);
         two.register(WEB);
@@ -255,7 +267,7 @@ class InstancesTest {
                         "[]",
                         "{'Name':1}",
                         "{'Name':'a','Port':70000}",
-                        "{'Name':'a/b'}",
+                        "{'Name':'a\\nb'}",
                         "{'Name':'a','Nonsense':1}",
                         "{'Name':'a','Meta':{'a b':''}}",
                         "{'Name':'a','Check':{'TTL':'soon'}}",

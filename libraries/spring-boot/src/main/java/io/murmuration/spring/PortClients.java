@@ -1,8 +1,6 @@
 package io.murmuration.spring;
 
-import akka.actor.typed.ActorSystem;
-import io.murmuration.consensus.internal.node.LocalTree;
-import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
@@ -11,38 +9,35 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Keeps clients of the node's own port for ZooKeeper within the life of that port. They are the
- * beans that depend on this one: Spring creates them after the node, and this destroys them before
- * the node stops, so that they can close their sessions.
+ * Keeps clients of one of the node's own ports within the life of that port. They are the beans
+ * that depend on this one: Spring creates them after the node, and this destroys them before the
+ * node stops, so that they can close their sessions or deregister.
  */
-final class ZooKeeperClients implements SmartLifecycle {
+final class PortClients implements SmartLifecycle {
 
-    static final String BEAN = "murmurationZooKeeper";
-    static final String PORT = "io.murmuration.zookeeper.ZooKeeperPort";
-
-    private static final List<String> TYPES =
-            List.of("org.apache.curator.framework.CuratorFramework", "org.apache.zookeeper.ZooKeeper");
-
-    private final ActorSystem<?> system;
+    private final String name;
+    private final BooleanSupplier isOpen;
     private final ConfigurableListableBeanFactory beans;
     private volatile boolean running;
 
-    ZooKeeperClients(ActorSystem<?> system, ConfigurableListableBeanFactory beans) {
-        this.system = system;
+    /** @param name of this bean */
+    PortClients(String name, BooleanSupplier isOpen, ConfigurableListableBeanFactory beans) {
+        this.name = name;
+        this.isOpen = isOpen;
         this.beans = beans;
     }
 
-    /** Makes the clients of Curator and of ZooKeeper depend on this bean. */
-    static void find(ConfigurableListableBeanFactory beans) {
+    /** Makes the beans of these types depend on the bean of a port. */
+    static void find(ConfigurableListableBeanFactory beans, String port, String... types) {
         ClassLoader loader = beans.getBeanClassLoader();
-        for (String type : TYPES) {
+        for (String type : types) {
             if (!ClassUtils.isPresent(type, loader)) {
                 continue;
             }
             for (String name : beans.getBeanNamesForType(ClassUtils.resolveClassName(type, loader), true, false)) {
                 if (beans.containsBeanDefinition(name)) {
                     BeanDefinition client = beans.getBeanDefinition(name);
-                    client.setDependsOn(StringUtils.addStringToArray(client.getDependsOn(), BEAN));
+                    client.setDependsOn(StringUtils.addStringToArray(client.getDependsOn(), port));
                 }
             }
         }
@@ -62,8 +57,8 @@ final class ZooKeeperClients implements SmartLifecycle {
     @Override
     public void stop() {
         running = false;
-        if (LocalTree.get(system).isWanted() && beans instanceof DefaultSingletonBeanRegistry singletons) {
-            for (String client : singletons.getDependentBeans(BEAN)) {
+        if (isOpen.getAsBoolean() && beans instanceof DefaultSingletonBeanRegistry singletons) {
+            for (String client : singletons.getDependentBeans(name)) {
                 singletons.destroySingleton(client);
             }
         }
