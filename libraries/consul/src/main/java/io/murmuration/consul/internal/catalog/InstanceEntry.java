@@ -50,7 +50,8 @@ public final class InstanceEntry {
     }
 
     /**
-     * Returns about the most heap that an entry takes with all its JSON, in which each check repeats the tags.
+     * Returns about the most heap that an entry takes with all its JSON, in which each check
+     * repeats the tags.
      *
      * @param bytes of its stored form
      */

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs HTTP and TCP checks, a bounded number at a time. Those whose last run was slow get only half
- * of the places, so that programs that hang do not delay the checks of the others. For the port's thread.
+ * of the places, so that programs that hang do not delay the checks of the others. For the port's
+ * thread.
  */
 public final class Prober {
 

@@ -40,7 +40,9 @@ final class ClientMemory {
         return true;
     }
 
-    /** Returns how large a piece of an answer with so many bytes may be. {@link #freePiece} follows. */
+    /**
+     * Returns how large a piece of an answer with so many bytes may be. {@link #freePiece} follows.
+     */
     int takePiece(long answerBytes) {
         if (answerBytes <= SMALL_PIECE || (largePieces + 1) * LARGE_PIECE > limit / 2) {
             return SMALL_PIECE;
