@@ -10,8 +10,10 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.catalog.CatalogView;
 import io.murmuration.consul.internal.catalog.ConsulKeys;
+import io.murmuration.services.catalog.Maintenance;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Deletes what nobody needs any more: the flags of keys that were deleted or written in another
@@ -98,34 +101,62 @@ public final class Sweep {
                 return PortThread.done();
             }
             Compare still = Compare.unchangedSince(absent, since.modRevision());
-            Map<Bytes, Op> marks = new LinkedHashMap<>();
-            view.marks().stream()
-                    .filter(mark ->
-                            Maintenances.isOf(name, mark) && view.reasonOf(mark).startsWith(CatalogView.OF_NODE))
-                    .forEach(mark -> marks.put(mark, delete(mark)));
-            return Maintenances.write(kv, thread, view, still, marks)
-                    .thenCompose(done -> registrations(ConsulKeys.registration(name, ""), still))
-                    .thenCompose(done -> commit(Txn.onlyIf(
-                            still,
-                            delete(ConsulKeys.maintenance(name)),
-                            delete(ConsulKeys.running(name)),
-                            delete(absent))));
+            return forget(name, still)
+                    .thenCompose(done -> commit(Txn.onlyIf(still, delete(ConsulKeys.running(name)), delete(absent))));
         });
     }
 
-    /** Deletes the keys below a prefix, while a guard holds. */
-    private CompletionStage<Void> registrations(Bytes prefix, Compare guard) {
-        return first(PAGE, prefix, prefix)
-                .thenCompose(page -> page.isEmpty()
+    /**
+     * Deletes what an earlier node with this name has left, after {@link #returned}. A transient
+     * node is named after its address, which another instance may have had.
+     */
+    public CompletionStage<Void> forget(String name) {
+        return forget(name, Compare.absent(ConsulKeys.ABSENT.concat(Bytes.of(name))))
+                .thenCompose(done -> view.nodesCaughtUp());
+    }
+
+    /** Deletes the maintenance and the registrations of a node, while a guard holds. */
+    private CompletionStage<Void> forget(String name, Compare guard) {
+        return (view.maintenanceOf(name) == null
                         ? PortThread.done()
-                        : thread.take(kv.commitConsul(new Txn(
-                                        List.of(guard),
-                                        page.stream()
-                                                .map(entry -> delete(entry.key()))
-                                                .toList(),
-                                        List.of())))
-                                .thenCompose(result ->
-                                        result.succeeded() ? registrations(prefix, guard) : PortThread.done()));
+                        : commit(Txn.onlyIf(guard, delete(ConsulKeys.maintenance(name)))))
+                .thenCompose(ended -> unmark(
+                        view.marks().stream()
+                                .filter(mark -> Maintenances.isOf(name, mark)
+                                        && view.reasonOf(mark).startsWith(CatalogView.OF_NODE)),
+                        guard))
+                .thenCompose(done -> registrations(name, guard));
+    }
+
+    private CompletionStage<Void> unmark(Stream<Bytes> marks, Compare guard) {
+        Map<Bytes, Op> deletes = new LinkedHashMap<>();
+        marks.filter(view.marks()::contains).forEach(mark -> deletes.put(mark, delete(mark)));
+        return Maintenances.write(kv, thread, view, guard, deletes);
+    }
+
+    private CompletionStage<Void> registrations(String name, Compare guard) {
+        Op.Range some = new Op.Range(KeyRange.prefix(ConsulKeys.registration(name, "")), 0, PAGE, false, false, false);
+        return thread.take(kv.find(some, ReadMode.LINEARIZABLE)).thenCompose(page -> {
+            if (page.entries().isEmpty()) {
+                return PortThread.done();
+            }
+            List<Op> deletes =
+                    page.entries().stream().map(entry -> delete(entry.key())).toList();
+            return unmark(page.entries().stream().flatMap(entry -> markOf(name, entry)), guard)
+                    .thenCompose(done -> thread.take(kv.commitConsul(new Txn(List.of(guard), deletes, List.of()))))
+                    .thenCompose(result -> result.succeeded() ? registrations(name, guard) : PortThread.done());
+        });
+    }
+
+    /** Returns the key of the mark of a registration; none if this release cannot read it. */
+    private static Stream<Bytes> markOf(String node, KeyValue record) {
+        try {
+            Description description = Kept.decode(record.value()).description();
+            return Stream.of(Maintenance.key(
+                    description.service(), node + ":" + description.definition().id()));
+        } catch (Refusal | IllegalArgumentException | IndexOutOfBoundsException unreadable) {
+            return Stream.empty();
+        }
     }
 
     /** Says that a node is there, before it reads its registrations. */

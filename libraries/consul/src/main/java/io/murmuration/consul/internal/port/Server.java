@@ -68,6 +68,7 @@ final class Server {
     private final StatusRoutes status;
     private final KvRoutes kvRoutes;
     private final Routes routes;
+    private final boolean isTransient;
     private IntSupplier connections = () -> 0;
 
     /** The requests that wait for the registrations of this node. */
@@ -88,6 +89,7 @@ final class Server {
         Coordination coordination = Coordination.get(system);
         Services services = Services.get(system);
         Kv kv = coordination.kv();
+        isTransient = coordination.settings().isTransient();
         LiveKeys keys = SecuritySettings.from(system.settings().config()).keys();
         members = services.members();
         view = new CatalogView(kv, thread, settings.datacenter(), members);
@@ -140,7 +142,8 @@ final class Server {
         }
         sweep.returned(agent.node())
                 .thenCompose(said -> view.ready())
-                .thenCompose(read -> agent.restore())
+                .thenCompose(read -> isTransient ? sweep.forget(agent.node()) : PortThread.done())
+                .thenCompose(fresh -> agent.restore())
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         waitsFor = "";

@@ -156,6 +156,26 @@ class PromisesTest {
     }
 
     @Test
+    void aTransientNodeInheritsNothingFromAnEarlierOneWithItsName() {
+        try (Cluster passing = Cluster.start(new ClusterSettings(3, 1, "murmuration.consensus.transient = on"))) {
+            Node node = passing.node(1);
+            TestPort earlier = new TestPort(passing, node);
+            earlier.register(WEB);
+            earlier.register("{'Name':'old'}");
+            earlier.put("agent/service/maintenance/web?enable=true", "");
+            earlier.put("agent/maintenance?enable=true", "");
+            passing.faults().crash(node);
+            passing.faults().restart(node);
+            TestPort later = new TestPort(passing, node);
+            passing.time().advance(Duration.ofSeconds(30));
+            later.register(WEB);
+            assertThat(later.get("catalog/services").text()).isEqualTo("{\"web\":[]}");
+            assertThat(later.passing("web")).containsExactly("web");
+            assertThat(passing.await(Services.get(node.system()).list("old"))).isEmpty();
+        }
+    }
+
+    @Test
     void aQueryLearnsOfTheLastChangeBeforeItsNodeReturned() {
         Registration java = services.register(ServiceDefinition.of("java", 1));
         cluster.await(java.registered());
