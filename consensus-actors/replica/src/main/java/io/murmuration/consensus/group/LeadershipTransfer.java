@@ -34,7 +34,7 @@ final class LeadershipTransfer {
             context.done(from, request.id(), NOTHING);
         } else if (progress == null || progress.isLearner()) {
             refuse(from, request.id(), name + " is not a voter");
-        } else if (!progress.recentActive()) {
+        } else if (!progress.isHeard()) {
             // The group would accept no proposals until the hopeless transfer has timed out.
             refuse(from, request.id(), name + " does not respond to the leader");
         } else if (asked || raft.transferee() != 0) {

@@ -9,6 +9,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +133,24 @@ class GroupMembershipTest {
         Cluster cluster = new Cluster(3);
         Node leader = cluster.leader();
         Node target = cluster.follower();
+
+        Request.TransferLeader request = new Request.TransferLeader(cluster.nextId(), target.id);
+        leader.ask(request);
+        cluster.settle();
+        cluster.ticks(2);
+
+        assertThat(leader.answer(request.id())).isInstanceOf(Response.Done.class);
+        assertThat(cluster.leader()).isSameAs(target);
+    }
+
+    @Test
+    void leadershipIsTransferredJustAfterACheckOfTheQuorum() {
+        Cluster cluster = new Cluster(3);
+        Node leader = cluster.leader();
+        Node target = cluster.follower();
+        cluster.ticksUntil(
+                () -> !Objects.requireNonNull(leader.replica.raft().tracker().get(target.id))
+                        .recentActive());
 
         Request.TransferLeader request = new Request.TransferLeader(cluster.nextId(), target.id);
         leader.ask(request);
