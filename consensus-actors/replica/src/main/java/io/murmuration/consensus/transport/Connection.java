@@ -69,6 +69,8 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     private boolean mayRead = true;
     private long lastHeardNanos;
     private long lastProgressNanos;
+    private long lastUnblockedNanos;
+    private boolean wasFull; // the socket did not accept all of the last write
 
     /**
      * Takes over a channel.
@@ -87,6 +89,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         this.owner = owner;
         this.lastHeardNanos = System.nanoTime();
         this.lastProgressNanos = lastHeardNanos;
+        this.lastUnblockedNanos = lastHeardNanos;
         key.attach(this);
         key.interestOps(SelectionKey.OP_READ);
     }
@@ -143,6 +146,14 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     /** Returns when the socket last accepted data. */
     long lastProgressNanos() {
         return lastProgressNanos;
+    }
+
+    /**
+     * Returns when the other machine last showed that it is there: it sent data, or took some out
+     * of a full socket. A socket with room accepts data even if nothing arrives.
+     */
+    long lastProofNanos() {
+        return lastUnblockedNanos - lastHeardNanos > 0 ? lastUnblockedNanos : lastHeardNanos;
     }
 
     /** Sends or queues a packet; false if the queue is full. */
@@ -266,8 +277,10 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
                 if (written > 0) {
                     shared.counts.bytesSent += written;
                     lastProgressNanos = System.nanoTime();
+                    lastUnblockedNanos = wasFull ? lastProgressNanos : lastUnblockedNanos;
                 }
-                if (source.hasRemaining()) {
+                wasFull = source.hasRemaining();
+                if (wasFull) {
                     interest(SelectionKey.OP_WRITE, true);
                     return;
                 }

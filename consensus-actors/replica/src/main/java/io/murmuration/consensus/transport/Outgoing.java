@@ -49,6 +49,12 @@ final class Outgoing implements Connection.Owner {
 
     private static final int QUICK_LOSSES_MAX = 2;
 
+    /**
+     * A ping may wait this many times the limit of silence while the socket accepts data. After a
+     * longer cut, TCP would wait about as long again before it sends anything.
+     */
+    private static final int UNPROVEN_FACTOR = 3;
+
     /** Quick attempts to connect after a loss, which find out whether the process still runs. */
     private static final int PROBES = 10;
 
@@ -253,7 +259,10 @@ final class Outgoing implements Connection.Owner {
         if (asked) {
             long since = current.lastHeardNanos();
             since = current.lastProgressNanos() - since > 0 ? current.lastProgressNanos() : since;
-            if (nowNanos - since > shared.settings.patience().silenceLimit().toNanos()) {
+            long limit = shared.settings.patience().silenceLimit().toNanos();
+            boolean unproven = pinged
+                    && Math.min(nowNanos - pingNanos, nowNanos - current.lastProofNanos()) > UNPROVEN_FACTOR * limit;
+            if (nowNanos - since > limit || unproven) {
                 current.close();
                 if (observed != null) {
                     observed.provesNothing();

@@ -24,6 +24,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -339,6 +343,25 @@ class SocketTransportTest {
             assertThat(round(there.next(Received.class).packet())).isEqualTo(2);
             assertThat(word.refused()).isFalse();
             assertThat(word.why()).contains("silent");
+        }
+    }
+
+    @Test
+    void aSilentConnectionIsClosedThoughItsSocketAcceptsMoreAndMore() throws InterruptedException {
+        ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
+        try (Proxy proxy = new Proxy(port(there));
+                TestTransport impatient = new TestTransport(impatient())) {
+            impatient.send(proxy.endpoint(), heartbeat(1));
+            there.next(Received.class);
+
+            proxy.cut();
+            Future<?> sending = sender.scheduleAtFixedRate(
+                    () -> impatient.send(proxy.endpoint(), heartbeat(2)), 0, 10, TimeUnit.MILLISECONDS);
+
+            assertThat(impatient.next(Unreachable.class).why()).contains("silent");
+            assertThat(sending.cancel(false)).isTrue();
+        } finally {
+            sender.shutdownNow();
         }
     }
 
