@@ -5,6 +5,7 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.RealDisk;
 import io.murmuration.security.PrivateFiles;
 import java.io.BufferedInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +64,7 @@ public final class TransientBackups implements BackupPlace {
     private final Path folder;
     private final BackupNames names;
     private final int kept;
+    private final LongSupplier freeBytes;
     private volatile boolean warnedOfSync;
 
     /**
@@ -71,12 +74,23 @@ public final class TransientBackups implements BackupPlace {
      * @param kept how many backups are kept, at least 1
      */
     public TransientBackups(Path folder, String cluster, int kept) {
+        this(folder, cluster, kept, () -> freeBytesIn(folder));
+    }
+
+    TransientBackups(Path folder, String cluster, int kept, LongSupplier freeBytes) {
         if (kept < 1) {
             throw new IllegalArgumentException("at least one backup must be kept, not " + kept);
         }
         this.folder = folder;
         this.names = new BackupNames(cluster);
         this.kept = kept;
+        this.freeBytes = freeBytes;
+    }
+
+    /** A mounted bucket may report no size at all. */
+    private static long freeBytesIn(Path folder) {
+        File there = folder.toFile();
+        return there.getTotalSpace() == 0 ? Long.MAX_VALUE : there.getUsableSpace();
     }
 
     /**
@@ -209,7 +223,7 @@ public final class TransientBackups implements BackupPlace {
 
     /**
      * Writes a backup to a temporary file, reads it back, renames it, and deletes those with the
-     * lowest revisions beyond the number to keep.
+     * lowest revisions beyond the number to keep. If space is short, it keeps fewer.
      *
      * @return its file
      */
@@ -217,11 +231,17 @@ public final class TransientBackups implements BackupPlace {
     public Path save(Backup backup) throws IOException {
         PrivateFiles.createFolder(folder);
         deleteLeftovers();
+        makeRoom(false);
         Path temporary = folder.resolve(names.temporary());
         String name;
         try {
             name = names.of(BackupFolder.writeChecked(backup, temporary));
             Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            if (FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded")) {
+                makeRoom(true);
+            }
+            throw e;
         } finally {
             Files.deleteIfExists(temporary);
         }
@@ -246,9 +266,15 @@ public final class TransientBackups implements BackupPlace {
     public void began(long... clusters) throws IOException {
         List<String> ids = clusters();
         List<String> before = List.copyOf(ids);
+        String previous = "";
         for (long cluster : clusters) {
-            if (cluster == ENDED || !ids.contains(familyOf(cluster))) {
-                ids.add(familyOf(cluster));
+            // A cluster that ends after its successor began must not end that one.
+            boolean ends = cluster == ENDED
+                    && !ids.isEmpty()
+                    && ids.get(ids.size() - 1).equals(previous);
+            previous = familyOf(cluster);
+            if (ends || (cluster != ENDED && !ids.contains(previous))) {
+                ids.add(previous);
             }
         }
         if (ids.equals(before)) {
@@ -309,13 +335,52 @@ public final class TransientBackups implements BackupPlace {
             }
             for (BackupNames.Entry old : all.subList(0, Math.max(0, all.size() - kept))) {
                 if (!old.name().equals(saved)) {
-                    Files.deleteIfExists(folder.resolve(BackupNames.mark(old.name())));
-                    Files.deleteIfExists(folder.resolve(old.name()));
+                    delete(old);
                 }
             }
         } catch (IOException e) {
             LOG.warn("old backups were not deleted: folder={} reason={}", folder, FileErrors.text(e));
         }
+    }
+
+    /**
+     * Deletes the oldest backups, but never the best, until one of twice its size fits. A final
+     * backup can be tried only once, and the store ends with it.
+     *
+     * @param failed whether a backup did not fit: then one is deleted in any case
+     */
+    private void makeRoom(boolean failed) {
+        try {
+            Set<String> there = list();
+            List<BackupNames.Entry> all = written(there);
+            if (all.size() < 2) {
+                return;
+            }
+            all.sort(order(there));
+            long wanted = 2 * Files.size(folder.resolve(all.get(all.size() - 1).name()));
+            // Some file systems show freed space only later.
+            long missing = Math.max(failed ? 1 : 0, wanted - freeBytes.getAsLong());
+            int deleted = 0;
+            for (; missing > 0 && deleted < all.size() - 1; deleted++) {
+                missing -= Files.size(folder.resolve(all.get(deleted).name()));
+                delete(all.get(deleted));
+            }
+            if (deleted > 0) {
+                LOG.warn(
+                        "the backup folder is nearly full, so fewer backups are kept: folder={} deleted={} left={}"
+                                + " advice=\"give it more space, or lower backup.keep\"",
+                        folder,
+                        deleted,
+                        all.size() - deleted);
+            }
+        } catch (IOException e) {
+            LOG.warn("old backups were not deleted: folder={} reason={}", folder, FileErrors.text(e));
+        }
+    }
+
+    private void delete(BackupNames.Entry old) throws IOException {
+        Files.deleteIfExists(folder.resolve(BackupNames.mark(old.name())));
+        Files.deleteIfExists(folder.resolve(old.name()));
     }
 
     private record Leftover(String name, Instant changed) {}

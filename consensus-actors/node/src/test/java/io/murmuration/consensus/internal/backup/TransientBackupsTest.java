@@ -81,6 +81,35 @@ class TransientBackupsTest {
     }
 
     @Test
+    void aClusterThatEndsAfterItsSuccessorBeganDoesNotEndThatOne() throws IOException {
+        long former = 1L << 32;
+        long present = 2L << 32;
+        shop(1).began(former);
+        shop(1).began(present);
+
+        shop(1).began(former, TransientBackups.ENDED);
+
+        assertThat(shop(1).isOver(former)).isTrue();
+        assertThat(shop(1).isOver(present)).isFalse();
+        shop(1).began(present, TransientBackups.ENDED);
+        assertThat(shop(1).isOver(present)).isTrue();
+    }
+
+    @Test
+    void theOldestBackupsMakeRoomInAFullFolderButNeverTheBest() throws IOException {
+        long size = Files.size(shop(9).save(backup(1, 1)));
+        Path second = shop(9).save(backup(2, 2));
+        Path third = shop(9).save(backup(3, 3));
+
+        Path fourth = new TransientBackups(folder, "shop", 9, () -> size).save(backup(4, 4));
+        assertThat(files()).containsExactly(name(second), name(third), name(fourth));
+
+        Path fifth = new TransientBackups(folder, "shop", 9, () -> 0).save(backup(5, 5));
+        Path sixth = new TransientBackups(folder, "shop", 9, () -> 0).save(backup(6, 6));
+        assertThat(files()).containsExactly(name(fifth), name(sixth));
+    }
+
+    @Test
     void aBackupIsFinalUntilAClusterIsFoundedFromIt() throws IOException {
         String name = name(saveFinal(shop(1), backup(5, 0)));
         assertThat(shop(1).best()).contains(new Best(name, 5, true, NOON));
