@@ -107,6 +107,7 @@ final class Platform implements AutoCloseable {
         BY_LANE.put(lane.number, this);
         Config config = ConfigFactory.parseString(
                         "murmuration.membership { seeds = [], discovery.method = \"" + Seeds.class.getName() + "\" }")
+                .withFallback(ConfigFactory.parseString(more))
                 .withFallback(new ClusterSettings(3, 1, settings + more).of(number, lane.number));
         Instance instance = new Instance(
                 number, disk, NodeInstance.start(new NodeInstance.Start(lane, disk, config, random.split())));

@@ -149,6 +149,40 @@ class TransientTest {
     }
 
     @Test
+    void anInstanceWhoseNameWasTakenWhileItWasPausedStopsAndStaysOut() {
+        supersede("transient = on");
+        supersede("transient = off");
+    }
+
+    private static void supersede(String kind) {
+        try (Platform platform = new Platform(kind)) {
+            List<Instance> first = platform.start(3);
+            Instance former = first.get(0);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            former.coordination.listen(told::add, Runnable::run);
+            platform.pause(former, A_WHILE.multipliedBy(2), first.get(1));
+            Instance twin = platform.start(1, "murmuration.membership.name = " + former.name())
+                    .get(0);
+            platform.pass(A_WHILE.multipliedBy(4));
+
+            long index = platform.status().lastIndex();
+            platform.pass(A_WHILE);
+
+            assertThat(platform.status().lastIndex())
+                    .as("no replica replaces another")
+                    .isEqualTo(index);
+            assertThat(platform.status().replicas())
+                    .hasSize(3)
+                    .extracting(each -> each.address().replica())
+                    .contains(platform.await(twin.coordination.start()).replicaId());
+            assertThat(told)
+                    .filteredOn(CoordinationEvent.Stopped.class::isInstance)
+                    .anyMatch(each -> each.toString().contains("a newer process uses this node's name"));
+            assertThat(former.coordination.isStopping()).isTrue();
+        }
+    }
+
+    @Test
     void replicasMoveToZonesThatComeLater() {
         try (Platform platform = new Platform("transient = on")) {
             List<Instance> a = platform.start(5, "murmuration.membership.tags.zone = a");

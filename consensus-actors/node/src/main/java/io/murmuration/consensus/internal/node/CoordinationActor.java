@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationEvent.Stopped;
@@ -44,6 +45,7 @@ import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.MembershipSubscription;
 import io.murmuration.membership.MembershipUpdate;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.io.UncheckedIOException;
@@ -167,7 +169,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable Bootstrap clusterBootstrap;
     private @Nullable ReplicaHost replicaHost;
     private @Nullable Joined joined;
-    /** Told to listeners that come later; null while consensus runs. */
 
     /** Only of a transient node. */
     private @Nullable TransientNode transientNode;
@@ -351,6 +352,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             view = before.apply(changed.event());
             if (replicaHost != null) {
                 replicaHost.memberChanged(changed.event());
+            }
+            if (changed.event() instanceof MembershipEvent.SelfSuperseded newer) {
+                // Otherwise the replicas of the two processes would replace each other for ever.
+                fail(new IllegalStateException("a newer process uses this node's name: " + newer.by()));
+                Coordination.get(getContext().getSystem()).stop();
             }
         }
         refresh();
@@ -745,9 +751,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (joined != null) {
             return;
         }
-        Transport open = transport;
-        if (open != null) {
-            open.identify(clusterId);
+        if (transport != null) {
+            transport.identify(clusterId);
         }
         client.tell(new ClientActor.Identify(clusterId));
         try {
@@ -970,16 +975,14 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     private void closeTransport() {
-        Transport open = transport;
-        if (open != null) {
-            open.close();
+        if (transport != null) {
+            transport.close();
         }
     }
 
     private void closeDirectory() {
-        NodeDirectory own = directory;
-        if (own != null) {
-            own.close();
+        if (directory != null) {
+            directory.close();
         }
     }
 
