@@ -47,12 +47,14 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     /**
      * Dependencies of the actor.
      *
+     * @param timeToStop within which a final backup must be written; zero if this node writes none
      * @param backup returns the state of the node's replicas
      * @param replica the actor of the store's replica, with which this one stops
      * @param events receives the result of each backup, on the actor's thread
      */
     record Parts(
             Duration every,
+            Duration timeToStop,
             BackupPlace folder,
             Supplier<CompletionStage<Backup>> backup,
             LongSupplier nanoTime,
@@ -142,7 +144,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             return failed(String.valueOf(collected.failure()));
         }
         try {
+            long beganNanos = parts.nanoTime().getAsLong();
             String file = parts.folder().save(backup).toString();
+            warnIfSlow(Duration.ofNanos(parts.nanoTime().getAsLong() - beganNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
             dueNanos = parts.nanoTime().getAsLong() + parts.every().toNanos();
             parts.events().accept(new CoordinationEvent.BackedUp(file, ""));
@@ -150,6 +154,18 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             return failed(FileErrors.text(e));
         }
         return this;
+    }
+
+    /** The final backup shares the time to stop with the handover, and the store may still grow. */
+    private void warnIfSlow(Duration took) {
+        if (!parts.timeToStop().isZero() && took.multipliedBy(2).compareTo(parts.timeToStop()) > 0) {
+            LOG.warn(
+                    "backups are so slow that a final one may not be finished: took={} time-to-stop={} advice=\"set"
+                            + " murmuration.consensus.shutdown.timeout to three times as long as a backup takes, and"
+                            + " let the platform wait longer than that\"",
+                    took,
+                    parts.timeToStop());
+        }
     }
 
     private Behavior<Command> failed(String why) {

@@ -231,6 +231,7 @@ final class ReplicaHost {
         Timing timing = Timing.of(context.getSystem());
         BackupActor.Parts parts = new BackupActor.Parts(
                 every,
+                settings.isTransient() ? settings.shutdown().timeout() : Duration.ZERO,
                 settings.isTransient()
                         ? new TransientBackups(
                                 Path.of(wanted.dir()),

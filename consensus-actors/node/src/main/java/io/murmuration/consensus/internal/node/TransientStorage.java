@@ -195,6 +195,7 @@ final class TransientStorage {
                     + " set murmuration.consensus.backup.dir to keep it");
             return true;
         }
+        LOG.info("writing the final backup, which is lost if this process ends first: revision={}", last.revision());
         Path file;
         try {
             file = folder.save(last);
