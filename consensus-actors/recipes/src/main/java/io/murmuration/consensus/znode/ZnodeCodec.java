@@ -70,7 +70,7 @@ public final class ZnodeCodec {
 
     /**
      * Returns the command of a write for a store that has no room for it. It changes nothing, and
-     * ends with the error that it would have anyway, or else with {@link ZnodeError#QUOTA_EXCEEDED}
+     * ends with the error that it would have anyway, or else with {@link ZnodeError#NO_ROOM}
      * behind its last operation.
      */
     public static byte[] withoutRoom(byte[] write) {
@@ -171,7 +171,7 @@ public final class ZnodeCodec {
         List<ZnodeOp> ops = in.list(in.count(Limits.DELETIONS * 2, "operations"), ZnodeCodec::op);
         return hasRoom
                 ? ops
-                : Stream.concat(ops.stream(), Stream.of(new ZnodeOp.Invalid(ZnodeError.QUOTA_EXCEEDED)))
+                : Stream.concat(ops.stream(), Stream.of(new ZnodeOp.Invalid(ZnodeError.NO_ROOM)))
                         .toList();
     }
 

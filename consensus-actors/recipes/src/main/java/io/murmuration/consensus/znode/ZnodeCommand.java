@@ -10,7 +10,10 @@ import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.Reserve;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
 /** Applies a {@link ZnodeRequest}. */
@@ -54,12 +57,41 @@ public final class ZnodeCommand implements StoreCommand {
                 return Growth.NONE;
             }
             // An earlier part may delete what a later one replaces, but then it frees as much.
-            long more = growth(op, path -> overfull ? 0 : lengths.computeIfAbsent(path, this::storedLength));
+            long more = op instanceof ZnodeOp.SetAcl set
+                    ? Math.max(0, set.acl().sizeBytes() - (overfull ? 0 : storedListBytes(set.path())))
+                    : growth(op, path -> overfull ? 0 : lengths.computeIfAbsent(path, this::storedLength));
             bytes += more;
             Reserve own = more == 0 ? Reserve.LEASED_KEYS : reserveOf(op);
             reserve = reserve == Reserve.NONE || own == Reserve.LEASED_KEYS ? reserve : own;
         }
-        return Growth.of(bytes, reserve);
+        return Growth.of(bytes, reserve == Reserve.NONE && frees(write.ops(), bytes) ? Reserve.EXCHANGE : reserve);
+    }
+
+    /** Returns whether the znodes that a transaction deletes take so many bytes, or more. */
+    private boolean frees(List<ZnodeOp> ops, long bytes) {
+        // The growth by new data has already allowed for those that they replace.
+        Set<String> counted = new TreeSet<>();
+        for (ZnodeOp op : ops) {
+            if (op instanceof ZnodeOp.SetData set) {
+                counted.add(set.path());
+            }
+        }
+        long missing = bytes;
+        for (ZnodeOp op : ops) {
+            if (missing > 0 && op instanceof ZnodeOp.Delete delete && counted.add(delete.path())) {
+                Znode znode = table.stored(delete.path());
+                missing -= znode == null
+                        ? 0
+                        : heapBytes(delete.path(), znode.acl(), znode.dataLength(), znode.owner() != 0);
+            }
+        }
+        return missing <= 0;
+    }
+
+    private static long heapBytes(String path, AccessList acl, int dataLength, boolean isEphemeral) {
+        long key = NAME_BYTES + (long) Bytes.of(path).size();
+        return Growth.ofKey(key, Znode.FIXED_BYTES + acl.sizeBytes(), isEphemeral)
+                + Growth.ofKey(key, Math.max(0, dataLength), isEphemeral);
     }
 
     /** The other steps set a few small keys, and must be able to empty a full store. */
@@ -71,6 +103,11 @@ public final class ZnodeCommand implements StoreCommand {
                 : Growth.NONE;
     }
 
+    private int storedListBytes(String path) {
+        Znode znode = table.stored(path);
+        return znode == null ? 0 : znode.acl().sizeBytes();
+    }
+
     private int storedLength(String path) {
         Znode znode = table.stored(path);
         return znode == null ? 0 : znode.dataLength();
@@ -78,14 +115,12 @@ public final class ZnodeCommand implements StoreCommand {
 
     private static long growth(ZnodeOp op, ToIntFunction<String> storedLength) {
         if (op instanceof ZnodeOp.Create create) {
-            long key = NAME_BYTES + (long) Bytes.of(create.path()).size();
-            boolean bound = create.kind() == ZnodeOp.Kind.EPHEMERAL;
-            return Growth.ofKey(key, Znode.FIXED_BYTES + create.acl().sizeBytes(), bound)
-                    + Growth.ofKey(key, Math.max(0, Znode.lengthOf(create.data())), bound);
+            boolean isEphemeral = create.kind() == ZnodeOp.Kind.EPHEMERAL;
+            return heapBytes(create.path(), create.acl(), Znode.lengthOf(create.data()), isEphemeral);
         } else if (op instanceof ZnodeOp.SetData set) {
             return Math.max(0, Znode.lengthOf(set.data()) - storedLength.applyAsInt(set.path()));
         }
-        return op instanceof ZnodeOp.SetAcl set ? set.acl().sizeBytes() : 0;
+        return 0;
     }
 
     /** Locks and elections go on in a full store. Their containers have no room of their own. */

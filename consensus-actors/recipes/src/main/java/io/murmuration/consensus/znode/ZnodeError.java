@@ -19,8 +19,11 @@ public enum ZnodeError {
     SESSION_MOVED(-118),
     NO_WATCHER(-121),
     RECONFIG_DISABLED(-123),
-    /** The store is full, or a limit of the port is reached. */
-    QUOTA_EXCEEDED(-125);
+    /**
+     * The store is full, or a limit of the port is reached. Clients call it {@code SystemError}.
+     * {@code QuotaExceeded} came with ZooKeeper 3.7, and ends the thread of a kazoo before 2.10.
+     */
+    NO_ROOM(-1);
 
     private final int code;
 

@@ -121,7 +121,7 @@ public final class ZnodeTable {
             error = failed.error();
         } catch (CoordinationException full) {
             results.clear();
-            error = ZnodeError.QUOTA_EXCEEDED;
+            error = ZnodeError.NO_ROOM;
         }
         boolean changed = error == null && commit(draft, at);
         listener.applied(request, new Outcome(changed ? draft.zxid() : zxid(), results, error));

@@ -77,7 +77,7 @@ final class ZnodeWrite {
         check(draft.find(path) == null, ZnodeError.NODE_EXISTS);
         check(parent.owner() == 0, ZnodeError.NO_CHILDREN_FOR_EPHEMERALS);
         if (create.kind() == ZnodeOp.Kind.EPHEMERAL) {
-            check(ephemerals++ < ZnodeTable.MAX_EPHEMERALS, ZnodeError.QUOTA_EXCEEDED);
+            check(ephemerals++ < ZnodeTable.MAX_EPHEMERALS, ZnodeError.NO_ROOM);
         }
         Znode znode = Znode.created(draft.zxid(), millis, create, session);
         draft.create(path, znode, create.data());

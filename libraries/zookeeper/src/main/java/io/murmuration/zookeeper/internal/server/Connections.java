@@ -18,7 +18,7 @@ final class Connections {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.murmuration.zookeeper.ZooKeeperPort");
 
-    /** Each reason for closing is logged once in this time. */
+    /** Each reason for closing or refusing is logged once in this time. */
     private static final long QUIET_NANOS = 10_000_000_000L;
 
     private final Server.Effects effects;
@@ -26,7 +26,8 @@ final class Connections {
     private final Map<Long, Connection> byNumber = new LinkedHashMap<>();
     private final ArrayDeque<Connection> ready = new ArrayDeque<>();
     private final Map<Closing, Long> closed = new EnumMap<>(Closing.class);
-    private final Map<Closing, Long> loggedNanos = new EnumMap<>(Closing.class);
+    private final Map<Refusal, Long> refused = new EnumMap<>(Refusal.class);
+    private final Map<Enum<?>, Long> loggedNanos = new LinkedHashMap<>();
     private long lastNumber;
     private long heapBytes;
     private @Nullable Connection spared;
@@ -129,9 +130,7 @@ final class Connections {
         connection.writeBytes = 0;
         wake(connection);
         closed.merge(why, 1L, Long::sum);
-        Long last = loggedNanos.get(why);
-        if (!why.text.isEmpty() && (last == null || effects.nowNanos() - last >= QUIET_NANOS)) {
-            loggedNanos.put(why, effects.nowNanos());
+        if (!why.text.isEmpty() && isTimeToLog(why)) {
             LOG.warn(
                     "connection of a ZooKeeper client closed: client={} session={} times={} reason={}",
                     connection.link.client(),
@@ -139,6 +138,28 @@ final class Connections {
                     closed.get(why),
                     detail.isEmpty() ? why.text : why.text + ": " + detail);
         }
+    }
+
+    /** Logs why a request has failed for lack of room, as its error does not tell the client. */
+    void refused(Connection connection, Refusal why, String detail) {
+        long times = refused.merge(why, 1L, Long::sum);
+        if (isTimeToLog(why)) {
+            LOG.warn(
+                    "request of a ZooKeeper client refused with SystemError: client={} session={} times={} reason={}",
+                    connection.link.client(),
+                    Long.toHexString(connection.session),
+                    times,
+                    detail.isEmpty() ? why.text : detail);
+        }
+    }
+
+    private boolean isTimeToLog(Enum<?> reason) {
+        Long last = loggedNanos.get(reason);
+        boolean isTime = last == null || effects.nowNanos() - last >= QUIET_NANOS;
+        if (isTime) {
+            loggedNanos.put(reason, effects.nowNanos());
+        }
+        return isTime;
     }
 
     void remove(Connection connection) {

@@ -37,13 +37,15 @@ final class Reads {
     /** The children of a znode in Jute. They are the same as long as its czxid and pzxid are. */
     private record Names(String path, long czxid, Znode.Children children, Bytes encoded) {}
 
+    private final Connections connections;
     private final Watches watches;
     private final LongSupplier storeEffort;
     private final long maxKeptBytes;
     private @Nullable Names kept;
     private long listEffort;
 
-    Reads(Watches watches, LongSupplier storeEffort, long maxKeptBytes) {
+    Reads(Connections connections, Watches watches, LongSupplier storeEffort, long maxKeptBytes) {
+        this.connections = connections;
         this.watches = watches;
         this.storeEffort = storeEffort;
         this.maxKeptBytes = maxKeptBytes;
@@ -199,7 +201,10 @@ final class Reads {
             in.flag();
             int before = out.size();
             try {
-                check(before < MULTI_BYTES && effort() - begun < MULTI_EFFORT, ZnodeError.QUOTA_EXCEEDED);
+                if (before >= MULTI_BYTES || effort() - begun >= MULTI_EFFORT) {
+                    connections.refused(connection, Refusal.MULTI_READ, "");
+                    throw ZnodeError.NO_ROOM.exception();
+                }
                 out.part(type);
                 get(type, path, false, connection, tree);
             } catch (ZnodeError.Thrown failed) {

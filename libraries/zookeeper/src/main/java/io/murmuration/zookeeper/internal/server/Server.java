@@ -94,7 +94,7 @@ public final class Server implements ZnodeListener {
         this.port = port;
         connections = new Connections(effects, settings.bufferBytes(), random);
         watches = new Watches(connections, settings.watchBytes());
-        reads = new Reads(watches, replica::effort, settings.bufferBytes() / 4);
+        reads = new Reads(connections, watches, replica::effort, settings.bufferBytes() / 4);
         writes = new Writes(effects, connections, settings.bufferBytes() / 4);
         sessions = new Sessions(effects, connections, settings, random);
     }
@@ -328,7 +328,7 @@ public final class Server implements ZnodeListener {
     private void refuse(int xid, ZnodeError error, boolean setsWatches, int before, Connection connection) {
         if (setsWatches) {
             // Clients do not look at this answer, and would wait for events that never come.
-            close(connection, error == ZnodeError.QUOTA_EXCEEDED ? Closing.WATCHES : Closing.MALFORMED, "");
+            close(connection, error == ZnodeError.NO_ROOM ? Closing.WATCHES : Closing.MALFORMED, "");
             return;
         }
         connection.output.cut(before);

@@ -58,7 +58,8 @@ final class Watches {
         int before = kinds(connection, path);
         if (before == 0) {
             if (heapBytes + bytesOf(path) > maxBytes) {
-                throw ZnodeError.QUOTA_EXCEEDED.exception();
+                connections.refused(connection, Refusal.WATCH, "");
+                throw ZnodeError.NO_ROOM.exception();
             }
             heapBytes += bytesOf(path);
             connection.watched.add(path);

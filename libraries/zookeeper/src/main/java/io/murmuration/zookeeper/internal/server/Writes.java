@@ -42,6 +42,9 @@ final class Writes {
         private final long heapBytes;
         private byte[] command;
 
+        /** What a full store has said when it refused it; empty if it has not. */
+        private String refusal = "";
+
         /** Grows when it is taken back, so that the failure of that try is ignored. */
         private int attempt;
 
@@ -145,6 +148,7 @@ final class Writes {
             last.attempt++;
             connection.unsent.addFirst(last);
         }
+        write.refusal = String.valueOf(why.getMessage());
         write.command = ZnodeCodec.withoutRoom(write.command);
         connection.order = new Order();
         connection.isCareful = true;
@@ -160,6 +164,9 @@ final class Writes {
         ended(write);
         connection.heardNanos = effects.nowNanos();
         millis.accept((connection.heardNanos - write.arrivedNanos) / 1_000_000);
+        if (outcome.error() == ZnodeError.NO_ROOM) {
+            connections.refused(connection, Refusal.WRITE, write.refusal);
+        }
         write.request.answer(outcome, connection.out);
         connection.answered++;
         connections.wake(connection);

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * zxid. A {@link NaiveTree} repeats these, and every answer and event must agree with it.
  */
 final class Judge {
-    private static final List<String> FULL = NaiveTree.failure(ZnodeError.QUOTA_EXCEEDED.code(), 0);
+    private static final List<String> FULL = NaiveTree.failure(ZnodeError.NO_ROOM.code(), 0);
 
     private record Fired(NaiveTree.Event event, long zxid, Map<Watch, Long> watches) {}
 

@@ -132,7 +132,7 @@ class ServerTest {
         for (int i = 0; i < 60; i++) {
             Message data = ann.answer();
             assertThat(data.xid()).isEqualTo(2 * i + 1);
-            assertThat(data.error()).isIn(0, ZnodeError.QUOTA_EXCEEDED.code());
+            assertThat(data.error()).isIn(0, ZnodeError.NO_ROOM.code());
             refused += data.error() == 0 ? 0 : 1;
             assertThat(ann.answer().error()).isZero();
         }
@@ -166,16 +166,64 @@ class ServerTest {
                 .isEqualTo(-101);
     }
 
-    @Test
-    void aFullStoreGivesTheUsualErrorsFirstAndTakesTheContainersOfALock() {
+    private void fillStore() {
         for (int size : new int[] {100_000, 2_000, 0}) {
             int error = 0;
             while (error == 0) {
                 error = ann.ask(Types.CREATE, TestClient.creation("/d", "x".repeat(size), TestClient.SEQUENTIAL))
                         .error();
             }
-            assertThat(error).isEqualTo(-125);
+            assertThat(error).as("SystemError, which clients of every age know").isEqualTo(-1);
         }
+    }
+
+    /** Sends a transaction that creates one znode and deletes another. */
+    private void sendMove(String to, int bytes, String from) {
+        ann.send(Types.MULTI, out -> {
+            TestClient.creation(to, "x".repeat(bytes), TestClient.PERSISTENT).accept(out.part(Types.CREATE));
+            out.part(Types.DELETE).text(from).i4(-1);
+            out.endOfParts();
+        });
+    }
+
+    @Test
+    void aFullStoreTakesTransactionsThatDeleteAsMuchAsTheyCreate() {
+        for (int i = 10; i < 50; i++) {
+            ann.ask(Types.CREATE, TestClient.creation("/todo" + i, "x".repeat(20_000), TestClient.PERSISTENT));
+        }
+        fillStore();
+
+        sendMove("/more", 21_000, "/todo10");
+        assertThat(ann.answer().body().part()).isEqualTo(Types.ERROR);
+        for (int i = 10; i < 50; i++) {
+            sendMove("/done" + i, 20_000, "/todo" + i);
+        }
+
+        for (int i = 10; i < 50; i++) {
+            assertThat(ann.answer().body().part()).as("move %d", i).isEqualTo(Types.CREATE);
+        }
+        assertThat(port.server.figures().closed()).isEmpty();
+    }
+
+    @Test
+    void aFullStoreTakesAnAccessListThatIsNoLongerThanTheFormer() {
+        fillStore();
+
+        Message answer = ann.ask(
+                Types.SET_ACL,
+                out -> out.text("/d0000000000")
+                        .i4(1)
+                        .i4(1)
+                        .text("world")
+                        .text("anyone")
+                        .i4(-1));
+
+        assertThat(answer.error()).isZero();
+    }
+
+    @Test
+    void aFullStoreGivesTheUsualErrorsFirstAndTakesTheContainersOfALock() {
+        fillStore();
 
         assertThat(ann.ask(Types.CREATE, TestClient.creation("/d0000000000", "x", 0))
                         .error())
@@ -188,7 +236,7 @@ class ServerTest {
                     out.endOfParts();
                 })
                 .body();
-        assertThat(List.of(parts.part(), parts.i4())).containsExactly(Types.ERROR, -125);
+        assertThat(List.of(parts.part(), parts.i4())).containsExactly(Types.ERROR, -1);
         ann.create("/locks", TestClient.CONTAINER);
         ann.create("/locks/n", TestClient.EPHEMERAL);
     }
