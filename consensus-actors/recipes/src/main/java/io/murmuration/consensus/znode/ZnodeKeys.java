@@ -14,6 +14,7 @@ import io.murmuration.consensus.api.KeyRange;
  *   /_zookeeper/deleted/app          the access list of that container, for a while after its end
  *   /_zookeeper/sessions/1a2b        the connection of a session, and the hash of its password
  *   /_zookeeper/import               the number of an import, until it has finished
+ *   /_zookeeper/closed               until when a recovered tree takes no clients
  *   /_zookeeper/zxid-offset          by how much zxids exceed revisions, after an import
  * </pre>
  *
@@ -35,6 +36,7 @@ public final class ZnodeKeys {
     public static final KeyRange ALL = KeyRange.prefix(Bytes.of(TOP));
 
     static final Bytes IMPORT = Bytes.of(TOP + "import");
+    static final Bytes CLOSED = Bytes.of(TOP + "closed");
     static final Bytes ZXID_OFFSET = Bytes.of(TOP + "zxid-offset");
     static final KeyRange ALL_DATA = KeyRange.prefix(DATA_BYTES);
     static final KeyRange ALL_NODES = KeyRange.prefix(Bytes.of(NODES));

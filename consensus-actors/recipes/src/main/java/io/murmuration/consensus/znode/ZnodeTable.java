@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +40,37 @@ public final class ZnodeTable {
     private final EmptyContainers containers;
     private final ZnodeImport imports;
 
+    /** The log time at which a recovered tree opens; {@link Long#MAX_VALUE} = it is open. */
+    private long opensNanos;
+
     public ZnodeTable(KeyStore keys, ZnodeListener listener) {
         this.keys = keys;
         this.listener = listener;
         containers = new EmptyContainers(keys);
         imports = new ZnodeImport(keys, this::plant);
+        KeyValue closed = keys.get(ZnodeKeys.CLOSED);
+        opensNanos = closed == null
+                ? Long.MAX_VALUE
+                : ByteBuffer.wrap(closed.value().toArray()).getLong();
+    }
+
+    /**
+     * Closes the tree for the longest time-out of its sessions, before a recovery ends them. A
+     * client whose node has vanished relies on its locks for so long. These may be newer than this
+     * state, so keeping its ephemeral znodes would not be enough.
+     */
+    public void closeForRecovery(Applied at, LongUnaryOperator ttlNanos) {
+        long longest =
+                sessions().stream().mapToLong(ttlNanos::applyAsLong).max().orElse(0);
+        if (longest > 0) {
+            opensNanos = at.logNanos() + longest;
+            keys.put(ZnodeKeys.CLOSED, new Output(Long.BYTES).i8(opensNanos).toValue(), 0);
+        }
+    }
+
+    /** Returns whether clients of a former cluster may still rely on their sessions. */
+    public boolean isClosed() {
+        return opensNanos != Long.MAX_VALUE;
     }
 
     /** Returns the zxid of the last change that this replica has applied. */
@@ -161,13 +188,17 @@ public final class ZnodeTable {
         sessions.forEach(session -> listener.sessionEnded(session, draft.zxid()));
     }
 
-    /** Returns the log time at which a container is looked at; {@link Long#MAX_VALUE} = never. */
+    /** Returns the log time at which {@link #elapsed} has work; {@link Long#MAX_VALUE} = never. */
     public long dueNanos() {
-        return containers.dueNanos();
+        return Math.min(containers.dueNanos(), opensNanos);
     }
 
-    /** Deletes the containers that have stayed empty. */
+    /** Deletes the containers that have stayed empty, and opens a recovered tree. */
     public void elapsed(Applied at) {
+        if (opensNanos <= at.logNanos()) {
+            opensNanos = Long.MAX_VALUE;
+            keys.delete(ZnodeKeys.CLOSED);
+        }
         ZnodeDraft draft = draft();
         containers.elapsed(draft, at.logNanos());
         draft.commit(listener);

@@ -320,9 +320,10 @@ public final class Store implements StateMachine, History {
      *
      * @param ended all sessions
      * @param ttlNanos of a session: a lock that it held is granted to nobody else for this time, as
-     *     its client may not know yet that the session ended
+     *     its client may not know yet that the session ended. ZooKeeper's tree waits likewise
      */
     public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, RevisionContinuation succession) {
+        znodes.closeForRecovery(at, ttlNanos);
         locks.sessionsEnded(at, unbind(at, ended), ttlNanos);
         keys.finish();
         if (keys.revision() == 0) {

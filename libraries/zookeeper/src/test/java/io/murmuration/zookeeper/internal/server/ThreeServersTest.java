@@ -132,6 +132,27 @@ class ThreeServersTest {
     }
 
     @Test
+    void aRecoveredClusterGivesNobodyALockOnWhichAClientOfALostNodeStillRelies() {
+        TestPort left = followers.get(1);
+        ann.create("/lock", TestClient.EPHEMERAL);
+        cluster.time().advance(Duration.ofSeconds(1));
+        cluster.faults().crash(leader);
+        cluster.faults().crash(followers.get(0).node);
+        cluster.time().advance(Duration.ofSeconds(4));
+
+        var recovered = left.node.coordination().recovery().recover();
+        cluster.await("it waits", () -> left.server.figures().notServing().contains("former sessions"));
+        cluster.time().advance(Duration.ofSeconds(9));
+
+        assertThat(new TestClient(left).connect(0, null, 0)).isZero();
+        cluster.time().advance(Duration.ofSeconds(2));
+        assertThat(left.server.figures().notServing()).isEmpty();
+        assertThat(ann.moveTo(left).session).isZero();
+        left.connect().create("/lock", TestClient.EPHEMERAL);
+        cluster.await(recovered);
+    }
+
+    @Test
     void aClientThatHasSeenALaterZxidIsSentAway() {
         TestClient ahead = new TestClient(followers.get(0));
 
