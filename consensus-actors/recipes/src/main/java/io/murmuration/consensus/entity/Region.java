@@ -405,6 +405,11 @@ public final class Region<C, P, A> {
         return budget.size();
     }
 
+    /** Returns the ids of some entities of a slot that have not ended. */
+    public List<String> someIds(int slot, int most) {
+        return slots.get(slot).entities.keySet().stream().limit(most).toList();
+    }
+
     /** Returns how many entities run, without those that are stopping. */
     public int active() {
         return active;

@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scala.NotImplementedError;
 
 @MurmurationTest(nodes = 3)
 class EntitiesTest {
@@ -96,6 +97,9 @@ class EntitiesTest {
     private static Behavior<Command> onNote(Node node, EntityContext entity, Note note) {
         if (note.text().equals("throw")) {
             throw new IllegalStateException("as the test wants");
+        }
+        if (note.text().equals("error")) {
+            throw new NotImplementedError("as the test wants");
         }
         note.replyTo().tell(entity.id() + " at " + node.name());
         return Behaviors.same();
@@ -303,6 +307,7 @@ class EntitiesTest {
         failsAtOnce(local, Reason.MALFORMED, "WireMessage");
         failsAtOnce(large, Reason.TOO_LARGE, "maximum-frame-size");
         failsAtOnce(thrown, Reason.MACHINE, "as the test wants");
+        failsAtOnce(ask(far, "ann", "error"), Reason.MACHINE, "NotImplementedError");
         failsAtOnce(ask(far, "broken", ""), Reason.UNAVAILABLE, "before its first message");
         assertThat(cluster.await(good)).startsWith("ann");
     }

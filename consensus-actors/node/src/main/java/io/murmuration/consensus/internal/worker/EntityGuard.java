@@ -20,6 +20,7 @@ import io.murmuration.security.text.ShownText;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.util.control.NonFatal;
 
 /**
  * Stands before the behavior of one life of an entity. It stops the entity once this node may no
@@ -84,8 +85,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
         try {
             return run.leadership().isValid() ? target.start(context) : expired();
-        } catch (Exception | AssertionError e) {
-            return failed(e);
+        } catch (Throwable e) {
+            return failed(unlessFatal(e));
         }
     }
 
@@ -112,11 +113,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         }
         try {
             return target.apply(context, opened);
-        } catch (Exception | AssertionError e) {
+        } catch (Throwable e) {
+            Throwable thrown = unlessFatal(e);
             if (envelope != null) {
-                run.shared().drops().answer(envelope, new Failure(Outcome.UNKNOWN, Reason.MACHINE, e.toString()));
+                run.shared().drops().answer(envelope, new Failure(Outcome.UNKNOWN, Reason.MACHINE, thrown.toString()));
             }
-            return failed(e);
+            return failed(thrown);
         }
     }
 
@@ -135,14 +137,22 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             return signal instanceof Terminated && !run.leadership().isValid()
                     ? expired()
                     : target.apply(context, signal);
-        } catch (Exception | AssertionError e) {
-            return failed(e);
+        } catch (Throwable e) {
+            return failed(unlessFatal(e));
         }
     }
 
     private Behavior<Object> expired() {
         run.region().tell(new Expired(entity.slot()));
         return Behaviors.stopped();
+    }
+
+    /** Leaves those errors to Akka for which it ends the process. */
+    private static Throwable unlessFatal(Throwable thrown) {
+        if (thrown instanceof Error error && !NonFatal.apply(error)) {
+            throw error;
+        }
+        return thrown;
     }
 
     private Behavior<Object> failed(Throwable thrown) {

@@ -27,6 +27,7 @@ import io.murmuration.consensus.internal.election.LeaderElector;
 import io.murmuration.consensus.internal.election.LeaderElector.RunInActor;
 import io.murmuration.consensus.internal.worker.EntityMessage.Batch;
 import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
+import io.murmuration.security.text.ShownText;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +80,9 @@ final class RegionActor<M> extends AbstractBehavior<Object>
     /** This node stops. Completed when no message waits here, and other nodes send none. */
     record Drain(CompletableFuture<Void> drained) {}
 
+    /** The entities of a slot were halted a while ago. */
+    private record Halted(int slot, long token) {}
+
     enum Wake {
         FLUSH,
         TICK,
@@ -93,6 +97,9 @@ final class RegionActor<M> extends AbstractBehavior<Object>
 
     /** Other nodes learn within milliseconds that the slots have left; busy ones take longer. */
     private static final Duration QUIET = Duration.ofMillis(200);
+
+    /** An entity that has not ended so long after it was halted is logged. */
+    private static final Duration OVERDUE = Duration.ofSeconds(2);
 
     static <M> Behavior<Object> create(Plan<M> plan) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new RegionActor<>(context, timers, plan)));
@@ -198,6 +205,8 @@ final class RegionActor<M> extends AbstractBehavior<Object>
             wire.dropped(dropped);
         } else if (message instanceof Drain drain) {
             onDrain(drain, now);
+        } else if (message instanceof Halted halted) {
+            slots.get(halted.slot()).warnIfStillRuns(halted.token());
         }
     }
 
@@ -413,6 +422,17 @@ final class RegionActor<M> extends AbstractBehavior<Object>
         @Override
         public void halt() {
             region.haltSlot(number, timing.nowNanos());
+            timers.startSingleTimer(new Halted(number, token), OVERDUE);
+        }
+
+        void warnIfStillRuns(long halted) {
+            if (halted == token && running.containsKey(number)) {
+                LOG.warn(
+                        "slot cannot move until its entities return from their messages: entities={} slot={} ids={}",
+                        type.name(),
+                        number,
+                        ShownText.one(String.join(", ", region.someIds(number, 3))));
+            }
         }
 
         @Override

@@ -17,6 +17,7 @@ import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.entity.StopPatience;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.internal.client.Timing;
@@ -52,6 +53,7 @@ public final class Workers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
     private static final Duration ENDING = Duration.ofMillis(500);
+    private static final Duration LOOK = Duration.ofMillis(500);
 
     /** So many slots of entities move at once. */
     private static final int MOVES = 32;
@@ -472,7 +474,8 @@ public final class Workers {
      * workers, then ends their session.
      *
      * @param limits how long to wait for the code
-     * @param leaving how long to wait for workers, and until others may lead
+     * @param leaving how long to wait for workers, and until others may lead. Entities that
+     *     make progress get as long as undisturbed code
      */
     public CompletionStage<Done> stop(Limits limits, Duration leaving) {
         CompletableFuture<Done> end = new CompletableFuture<>();
@@ -486,12 +489,14 @@ public final class Workers {
             stopping = true;
             entries = new ArrayList<>(open);
         }
+        long latestNanos =
+                timing().nowNanos() + Timing.bounded(limits.undisturbed()).toNanos();
         List<CompletionStage<Void>> ending = new ArrayList<>(code.stop());
         entries.forEach(each -> ending.add(each.leaving().finish()));
         CompletableFuture<?>[] ends =
                 ending.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new);
         code.finish(limits.undisturbed(), limits.patience(), timing(), this::leaveAll)
-                .thenCompose(running -> left(ends, running, leaving))
+                .thenCompose(running -> left(ends, running, leaving, latestNanos))
                 .whenComplete((done, failure) -> end.complete(Done.getInstance()));
         return end;
     }
@@ -515,16 +520,21 @@ public final class Workers {
         late.forEach(each -> each.leaving().leave());
     }
 
-    private CompletionStage<Done> left(CompletableFuture<?>[] ends, long running, Duration patience) {
-        return within(patience, CompletableFuture.allOf(ends))
-                .handle((done, failure) -> {
+    private CompletionStage<Done> left(CompletableFuture<?>[] ends, long running, Duration patience, long latestNanos) {
+        CompletableFuture<Void> all = CompletableFuture.allOf(ends);
+        long begunNanos = timing().nowNanos();
+        await(all, new StopPatience(begunNanos + Timing.bounded(patience).toNanos(), latestNanos));
+        return all.handle((done, failure) -> {
                     if (running > 0) {
                         LOG.warn("code still runs though this node stops: count={}", running);
                     }
                     if (failure == null && ends.length > 0) {
                         LOG.info("workers stopped: count={}", ends.length);
                     } else if (failure != null) {
-                        LOG.warn("workers not stopped in time: count={} patience={}", ends.length, patience);
+                        LOG.warn(
+                                "workers not stopped in time: count={} patience={}",
+                                ends.length,
+                                Duration.ofNanos(timing().nowNanos() - begunNanos));
                     }
                     return Done.getInstance();
                 })
@@ -532,6 +542,24 @@ public final class Workers {
                 .thenCompose(
                         done -> within(ENDING, electionContext.sessions().end().toCompletableFuture()))
                 .handle((done, failure) -> Done.getInstance());
+    }
+
+    /** Fails {@code ending} if it is not complete when the patience is over. */
+    private void await(CompletableFuture<Void> ending, StopPatience patience) {
+        List<EntityStats> types = entityStats();
+        long nanos = patience.look(
+                types.stream().mapToLong(EntityStats::slotsHere).sum(),
+                types.stream().mapToLong(EntityStats::slotsUnplaced).sum(),
+                types.stream().mapToLong(EntityStats::waiting).sum(),
+                timing().nowNanos());
+        if (nanos <= 0) {
+            ending.completeExceptionally(new TimeoutException("the workers have not stopped"));
+        } else if (!ending.isDone()) {
+            Runnable cancel =
+                    timing().after(Duration.ofNanos(Math.min(nanos, LOOK.toNanos())), () -> await(ending, patience));
+            CompletionStage<Void> end = ending;
+            end.whenComplete((done, failure) -> cancel.run());
+        }
     }
 
     /** Fails {@code ending} if it is not complete within {@code most}, on this node's clock. */
