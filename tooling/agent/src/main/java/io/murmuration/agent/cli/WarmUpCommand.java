@@ -38,8 +38,8 @@ final class WarmUpCommand implements Callable<Integer> {
             NodeProcess node = NodeProcess.start(
                     options,
                     new NodeProcess.Http(anywhere, true),
-                    NodeProcess.hasEtcd() ? new NodeProcess.Etcd(anywhere, null) : null,
-                    null,
+                    new NodeProcess.Ports(
+                            NodeProcess.hasEtcd() ? new NodeProcess.Etcd(anywhere, null) : null, null, null, null),
                     new RunDirectory(folder));
             run("--help");
             run("members", "--node", NAME, "--run-dir", folder.toString());

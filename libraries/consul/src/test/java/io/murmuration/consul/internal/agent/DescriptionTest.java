@@ -61,7 +61,7 @@ class DescriptionTest {
     void aRecordOfTheFirstFormatIsRead() {
         String stored = """
                 {"Service":{"ID":"a","Name":"web","Address":"","Port":80,"Tags":["t"],"Meta":{}},
-                 "Checks":[{"ID":"c","Name":"n","Client":"::1",
+                 "Checks":[{"ID":"c","Name":"n","Client":"::1","Health":0,
                             "Check":{"Notes":"","Status":"passing","TTL":1000000000}}]}
                 """;
 
