@@ -22,7 +22,7 @@ public final class Fields {
 
     private final Map<String, JsonNode> values = new LinkedHashMap<>();
 
-    /** The names as they were written, of the fields that nobody has read yet. */
+    /** The fields that have not been read yet, with their names as the client wrote them. */
     private final Map<String, String> unread = new LinkedHashMap<>();
 
     public Fields(JsonNode object) {

@@ -41,7 +41,7 @@ public final class CatalogView implements AutoCloseable {
 
     private final String datacenter;
 
-    /** What stands before the keys of the catalogue. */
+    /** The prefix of the catalogue's keys: empty, or that of a site's copy. */
     private final Bytes root;
 
     /** Null for the copy of a linked site, whose nodes are no members here. */

@@ -156,7 +156,7 @@ public final class ProbeRun {
         private static final int MOST_BYTES = 1 << 16;
         private static final long REST_MILLIS = 200;
 
-        /** Of the answer; 0 before it has come. */
+        /** The HTTP status of the answer; 0 until it arrives. */
         private int status;
 
         private int bytes;

@@ -89,7 +89,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private ByteArrayOutputStream received = new ByteArrayOutputStream(0);
     private long takenBytes;
 
-    /** What the head of this request takes, and all that has come of later ones. */
+    /** The bytes of this request's head, and of the later requests received so far. */
     private long headBytes;
 
     private @Nullable Request handled;

@@ -91,7 +91,7 @@ public final class KvRoutes {
                             && known.value().equals(request.body())
                             && found.flagsOf(known) == flags
                             && known.session() == 0) {
-                        // As in Consul, such a write keeps the index and wakes nobody.
+                        // As in Consul, an unchanged value keeps its index, and no query wakes.
                         return CompletableFuture.completedStage(
                                 guards.isEmpty() || request.number("cas") == known.modRevision() ? TRUE : FALSE);
                     }

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What clients register, and what the store keeps of it. */
+/** The parsing of registrations, and their stored form. */
 class DescriptionTest {
 
     private static final String FULL = """

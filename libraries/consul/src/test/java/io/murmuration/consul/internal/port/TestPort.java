@@ -58,7 +58,7 @@ final class TestPort {
     /** Where checks have connected to. */
     final List<String> probed = new CopyOnWriteArrayList<>();
 
-    /** What checks find; null = they get no answer. */
+    /** The health that each check reports; null = checks get no answer. */
     volatile Health found = Health.PASSING;
 
     /** The headers of requests. */
