@@ -40,6 +40,8 @@ final class MemoryNode implements BeforeAllCallback, AfterAllCallback {
                 ConfigFactory.parseString("""
                         murmuration.membership { name = alpha, bind.port = 0, profile = fast }
                         murmuration.consensus { storage = memory, expect = 1, bind.port = 0 }
+                        # A job that has never run is listed only while this session lives, also on a busy machine.
+                        murmuration.consensus.client.candidate-ttl = 10 minutes
                         murmuration.management { bind.port = 0, run-dir = "%s" }
                         """.formatted(folder)).withFallback(ConfigFactory.load()));
         address = get(Management.get(system).start());
