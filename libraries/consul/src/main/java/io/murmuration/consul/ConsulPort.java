@@ -98,7 +98,7 @@ public final class ConsulPort implements Extension {
                             () -> port.close().thenApply(closed -> Done.getInstance()));
             LOG.info("Consul port opened: address={}", bound);
             address.complete(bound);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) { // Akka ends the process at the last
             LOG.error("Consul port not opened: {}", e.getMessage());
             ConsulFigures.notOpen(String.valueOf(e.getMessage())).report(system);
             address.completeExceptionally(e);

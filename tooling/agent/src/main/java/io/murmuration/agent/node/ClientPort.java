@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ports for the clients of ZooKeeper and of Consul have in common.
+ * A port for clients of ZooKeeper or of Consul, which an option or a setting of the node opens.
  *
  * @param name that of its option, and of its settings below {@code murmuration}
  * @param start opens it
