@@ -98,8 +98,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--etcd",
             paramLabel = "HOST:PORT",
             converter = ListenConverter.class,
-            description = "Answer etcd's v3 API at this address, such as 127.0.0.1:2379. Needs --data, --memory or "
-                    + "--client.")
+            description = "Answer etcd's v3 API at this address, such as 127.0.0.1:2379. Needs --data, --memory, "
+                    + "--transient or --client.")
     private @Nullable HostPort etcd;
 
     @Option(

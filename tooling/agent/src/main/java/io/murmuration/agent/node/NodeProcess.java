@@ -170,7 +170,8 @@ public final class NodeProcess {
     private static void refuseEtcdSettings(Config config, boolean wanted) {
         String enabled = EtcdEndpoint.ROOT + ".enabled";
         if (wanted && !ConsensusOptions.isEnabled(config)) {
-            throw new IllegalArgumentException("--etcd needs a store: add --data DIR, --memory or --client");
+            throw new IllegalArgumentException(
+                    "--etcd needs a store: add --data DIR, --memory, --transient or --client");
         }
         if (config.hasPath(enabled) && config.getBoolean(enabled) && !EtcdEndpoint.isOnClassPath()) {
             throw new IllegalArgumentException(enabled + " is for applications: give this node --etcd HOST:PORT");
