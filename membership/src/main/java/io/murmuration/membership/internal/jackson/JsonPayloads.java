@@ -18,10 +18,14 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 import io.murmuration.membership.UnreadablePayloadException;
 import io.murmuration.security.text.ShownText;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Writes objects of one class as JSON, and reads them. No payload names a class: where a class asks
@@ -47,6 +51,8 @@ public final class JsonPayloads<T> {
             .visibility(PropertyAccessor.SETTER, JsonAutoDetect.Visibility.NONE)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .addModule(new SimpleModule("SetsInOrder").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .build();
 
     private final Class<T> type;
@@ -86,22 +92,40 @@ public final class JsonPayloads<T> {
      * Returns the JSON of an object.
      *
      * @throws IllegalArgumentException if Jackson cannot write it, or cannot read it again
+     *     with the classes of all its objects
      */
     public byte[] write(T value) {
         try {
-            byte[] payload = MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "payload")));
-            Class<?> arrives = read(payload).getClass();
+            ByteArrayOutputStream json = new ByteArrayOutputStream();
+            WrittenClasses sent = write(type.cast(Objects.requireNonNull(value, "payload")), json);
+            byte[] payload = json.toByteArray();
+            T copy = read(payload);
+            Class<?> arrives = copy.getClass();
             if (arrives != value.getClass() && !(value instanceof Collection || value instanceof Map)) {
                 throw new IllegalArgumentException(
                         "an object of " + value.getClass().getName() + " would arrive as " + arrives.getName()
                                 + ": name the subtypes with @JsonTypeInfo and @JsonSubTypes");
             }
+            sent.missingIn(write(copy, OutputStream.nullOutputStream())).ifPresent(lost -> {
+                throw new IllegalArgumentException("a " + lost.getName() + " would not arrive as such in "
+                        + type.getName() + ": declare the field or element with that class, or name the subtypes"
+                        + " with @JsonTypeInfo and @JsonSubTypes");
+            });
             return payload;
         } catch (UnreadablePayloadException e) {
             throw new IllegalArgumentException("no receiver could read this object, since " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
                     type.getName() + " cannot be written as JSON: " + e.getOriginalMessage(), e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(type.getName() + " cannot be written as JSON: " + e, e);
+        }
+    }
+
+    private static WrittenClasses write(Object value, OutputStream to) throws IOException {
+        try (WrittenClasses written = new WrittenClasses(MAPPER.createGenerator(to))) {
+            MAPPER.writeValue(written, value);
+            return written;
         }
     }
 

@@ -1,0 +1,80 @@
+package io.murmuration.membership.internal.jackson;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.math.BigDecimal;
+import java.time.ZonedDateTime;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class JsonPayloadsTest {
+
+    static class Payment {
+        int cents = 5;
+    }
+
+    static class Refund extends Payment {
+        String reason = "broken";
+    }
+
+    record Account(Refund last, List<Payment> payments) {}
+
+    record Box<T>(T content) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes({@JsonSubTypes.Type(Opened.class), @JsonSubTypes.Type(Closed.class)})
+    interface Event {}
+
+    record Opened(BigDecimal limit) implements Event {}
+
+    record Closed() implements Event {}
+
+    record History(
+            Set<Event> events,
+            Map<String, Object> notes,
+            ZonedDateTime due,
+            @JsonIgnore Payment own) {}
+
+    private static final BigDecimal LONG_DECIMAL = new BigDecimal("12345678901234567.89");
+
+    @Test
+    void anObjectInsideAPayloadThatWouldLoseItsClassIsRefused() {
+        Account account = new Account(new Refund(), List.of(new Payment(), new Refund()));
+
+        assertThatThrownBy(() -> new JsonPayloads<>(Account.class).write(account))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("$Refund would not arrive");
+        assertThatThrownBy(() -> new JsonPayloads<>(Box.class).write(new Box<>(new Closed())))
+                .hasMessageContaining("$Closed would not arrive");
+        assertThatThrownBy(() -> new JsonPayloads<>(List.class).write(List.of(new Payment())))
+                .hasMessageContaining("$Payment would not arrive");
+    }
+
+    @Test
+    void aDecimalThatWouldLoseDigitsIsRefused() {
+        assertThatThrownBy(() -> new JsonPayloads<>(Box.class).write(new Box<>(LONG_DECIMAL)))
+                .hasMessageContaining("BigDecimal would not arrive");
+    }
+
+    @Test
+    void namedSubtypesZonesAndTheOrderOfASetArrive() {
+        JsonPayloads<History> json = new JsonPayloads<>(History.class);
+        Set<Event> events =
+                new LinkedHashSet<>(List.of(new Opened(LONG_DECIMAL), new Opened(BigDecimal.TEN), new Closed()));
+        ZonedDateTime due = ZonedDateTime.parse("2030-03-30T09:00+01:00[Europe/Berlin]");
+        Map<String, Object> notes = Map.of("count", 1L, "price", new BigDecimal("1.10"));
+
+        History arrived = json.read(json.write(new History(events, notes, due, new Refund())));
+
+        assertThat(arrived.due().getZone()).isEqualTo(due.getZone());
+        assertThat(arrived.events()).containsExactlyElementsOf(events);
+        assertThat(arrived.notes()).isEqualTo(Map.of("count", 1, "price", 1.1));
+    }
+}
