@@ -4,11 +4,10 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.barrier.BarrierValidation;
 import io.murmuration.consensus.internal.barrier.ArrivalCall;
-import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.BlockingCall;
 import io.murmuration.consensus.internal.lock.RecipeClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -77,7 +76,7 @@ public final class Barrier {
         try {
             return future.get();
         } catch (ExecutionException failed) {
-            throw GroupClient.reasonOf(new CompletionException(failed.getCause()));
+            throw BlockingCall.reasonOf(failed);
         } catch (InterruptedException interrupted) {
             future.cancel(false);
             throw interrupted;

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.client.BlockingCall;
 import io.murmuration.consensus.internal.client.ClientFuture;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
@@ -15,7 +16,6 @@ import io.murmuration.consensus.lock.Deadlock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -140,7 +140,7 @@ public final class Lock {
         try {
             return result.get();
         } catch (ExecutionException failed) {
-            throw GroupClient.reasonOf(new CompletionException(failed.getCause()));
+            throw BlockingCall.reasonOf(failed);
         } catch (InterruptedException interrupted) {
             withdraw(result);
             throw interrupted;

@@ -158,7 +158,9 @@ class CallbackTest {
         assertThat(kv.blocking().get("key").orElseThrow().value().utf8()).isEqualTo("1");
         assertThat(node.coordination.counter("visits").blocking().add(3)).isEqualTo(3);
         assertThat(node.coordination.idGenerator("orders").blocking().next()).isEqualTo(1);
-        assertThatThrownBy(() -> kv.blocking().put("", "no key")).isInstanceOf(CoordinationException.class);
+        assertThatThrownBy(() -> kv.blocking().put("", "no key"))
+                .isInstanceOf(CoordinationException.class)
+                .hasStackTraceContaining("blockingCallsReturnResults");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.client;
 
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.transport.EventLoop;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,13 @@ public final class BlockingCall {
         try {
             return request.get().toCompletableFuture().get();
         } catch (ExecutionException failed) {
-            throw GroupClient.reasonOf(new CompletionException(failed.getCause()));
+            throw reasonOf(failed);
         }
+    }
+
+    /** Returns why a request has failed, with the stack trace of the thread that has waited. */
+    public static CoordinationException reasonOf(ExecutionException failed) {
+        CoordinationException why = GroupClient.reasonOf(new CompletionException(failed.getCause()));
+        return new CoordinationException(why.outcome(), why.reason(), String.valueOf(why.getMessage()), why.detail());
     }
 }
