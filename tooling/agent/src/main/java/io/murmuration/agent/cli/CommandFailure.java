@@ -65,6 +65,11 @@ public final class CommandFailure extends RuntimeException {
         return reason;
     }
 
+    /** Returns whether the node has said that it will refuse this for as long as it runs. */
+    boolean isLasting() {
+        return answer != null && answer.path("lasting").asBoolean();
+    }
+
     int exitCode() {
         return exitCode;
     }

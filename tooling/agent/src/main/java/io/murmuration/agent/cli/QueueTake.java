@@ -133,7 +133,7 @@ final class QueueTake extends NodeCommandOptions {
                 last = "";
             } catch (CommandFailure failure) {
                 String problem = String.valueOf(failure.getMessage());
-                if (failure.exitCode() != ExitCode.UNDETERMINED || isLast) {
+                if (failure.exitCode() != ExitCode.UNDETERMINED || failure.isLasting() || isLast) {
                     throw failure;
                 } else if (!problem.equals(last)) {
                     note(problem + "; trying again");

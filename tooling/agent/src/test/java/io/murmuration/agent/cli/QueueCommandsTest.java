@@ -158,6 +158,38 @@ class QueueCommandsTest {
     }
 
     @Test
+    void aNodeThatOnlyGossipsIsNotAskedForAnItemAgain() throws Exception {
+        NodeOptions options = new NodeOptions(
+                "beta",
+                "gossip",
+                ANYWHERE,
+                null,
+                List.of(),
+                Map.of(),
+                "fast",
+                null,
+                false,
+                null,
+                ConsensusOptions.NONE);
+        NodeProcess plain = NodeProcess.start(options, new NodeProcess.Http(ANYWHERE, false), new RunDirectory(folder));
+        try {
+            String[] take = {
+                "queue", "take", "mail", "--wait", "11s", "--http", plain.run().http(), "--", "cat"
+            };
+
+            int exitCode = Murmuration.commandLine(take)
+                    .setErr(new PrintWriter(err, true))
+                    .execute(take);
+
+            assertThat(exitCode).isEqualTo(ExitCode.UNDETERMINED);
+            assertThat(err.toString()).contains("takes no part in consensus").doesNotContain("trying again");
+        } finally {
+            plain.leave();
+            plain.awaitEnd();
+        }
+    }
+
+    @Test
     void aCommandThatCannotBeStartedCostsNothing() {
         output("queue", "put", "typos", "job");
 

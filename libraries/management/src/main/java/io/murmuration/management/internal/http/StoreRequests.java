@@ -172,9 +172,10 @@ final class StoreRequests {
     }
 
     static Answer noConsensus() {
-        return Answer.refused(
+        CoordinationException refused = CoordinationException.refused(
                 Reason.UNAVAILABLE,
                 "this node takes no part in consensus: start it with --data DIR, --client, or --memory for development;"
                         + " a service sets murmuration.consensus");
+        return Answer.json(503, Answer.failure(refused).put("lasting", true));
     }
 }
