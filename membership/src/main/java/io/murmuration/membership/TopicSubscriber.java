@@ -131,13 +131,19 @@ final class TopicSubscriber {
     private void run() {
         try {
             long began = System.nanoTime();
-            for (Call call = next(); call != null; call = System.nanoTime() - began < TASK_NANOS ? next() : null) {
+            for (Call call = next(); call != null; call = goesOn(began) ? next() : null) {
                 call(call);
             }
         } finally {
             stopped();
             schedule();
         }
+    }
+
+    /** An interrupt ends the task, so that the next call does not fail for it. */
+    private static boolean goesOn(long beganNanos) {
+        return System.nanoTime() - beganNanos < TASK_NANOS
+                && !Thread.currentThread().isInterrupted();
     }
 
     private void call(Call call) {

@@ -270,6 +270,24 @@ class TopicTest {
     }
 
     @Test
+    void anInterruptThatAListenerLeavesDoesNotReachItsNextCall() throws InterruptedException {
+        Topic topic = a.membership.topic("interrupts");
+        BlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();
+        topic.subscribe(message -> {
+            interrupted.add(Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+        });
+
+        for (int i = 0; i < 100; i++) {
+            topic.publish("tea");
+        }
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(interrupted.poll(30, TimeUnit.SECONDS)).isFalse();
+        }
+    }
+
+    @Test
     void aPayloadNamesNoClass() throws InterruptedException {
         BlockingQueue<Object> calls = objects(b.membership.topic("classes", Plugin.class));
 

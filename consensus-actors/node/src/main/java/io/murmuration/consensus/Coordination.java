@@ -143,7 +143,8 @@ public final class Coordination implements Extension {
                 DispatcherSelector.fromConfig(REPLICA_DISPATCHER));
         store = groupClient(STORE);
         code = new RunningCode();
-        topics = new NodeTopics(code, this::leadUntilDone);
+        // A stopping node waits for listeners, not for their leaders: a listener may stop it.
+        topics = new NodeTopics(code, (election, task) -> lead(election, "", LeaderSteps.of(task), true));
         permits = new PermitCounts();
         locks = new RecipeClient(
                 store,

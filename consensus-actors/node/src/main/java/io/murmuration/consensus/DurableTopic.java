@@ -259,18 +259,18 @@ public final class DurableTopic {
      *
      * <p>The nodes take part in the election {@code topics/TOPIC/SUBSCRIBER}. A listener that runs
      * when its node loses that, or when the result is closed, is interrupted. Its message then
-     * comes again.
+     * comes again. A listener that closes the result itself finishes its message, and gets no
+     * other.
      *
+     * @param ifNew where it begins if no position is stored. {@link Start#now} is the moment at
+     *     which the first node has won the election, some time after this call
      * @throws CoordinationException if the name is not allowed
      */
     public Coordination.Leading consume(String subscriber, Start ifNew, Listener listener) {
         store.keys().subscriber(subscriber);
         Objects.requireNonNull(ifNew);
         Objects.requireNonNull(listener);
-        return node.lead()
-                .apply(
-                        TopicConsumer.election(name(), subscriber),
-                        new TopicConsumer(leads -> start(subscriber, ifNew, listener, leads)));
+        return new TopicConsumer(leads -> start(subscriber, ifNew, listener, leads)).start(node, name(), subscriber);
     }
 
     private TopicSubscriber start(
@@ -282,9 +282,9 @@ public final class DurableTopic {
 
     /**
      * Lets a named subscriber go on after the message for which its listener keeps failing, on
-     * whichever node it runs. It does so within a second. A listener that has not returned for 30 s
-     * is interrupted. One whose next messages are no longer
-     * kept is moved past those, and goes on when it is started again, as {@link #consume} does.
+     * whichever node it runs. It does so within a second. A listener that tries that message again,
+     * or has not returned for 30 s, is interrupted. One whose next messages are no longer kept is
+     * moved past those, and goes on when it is started again, as {@link #consume} does.
      *
      * @return the position of the last message that is skipped; empty if nothing holds it up
      * @throws CoordinationException if the name is not allowed

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MurmurationTest {
@@ -108,6 +109,19 @@ class MurmurationTest {
         node.coordination().kv().put("last", "word").thenRun(node::close);
 
         node.system().getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    @Tag("slow")
+    void aNodeDoesNotWaitForTheConsumerThatClosesIt() throws Exception {
+        Murmuration node = Murmuration.start(settings(Map.of("murmuration.consensus.shutdown.timeout", "10 m")));
+        node.awaitCluster(Duration.ofMinutes(1));
+        DurableTopic orders = node.coordination().topic("orders");
+        orders.publish("stop");
+
+        orders.consume("billing", DurableTopic.Start.oldest(), message -> node.close());
+
+        node.system().getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     @Test

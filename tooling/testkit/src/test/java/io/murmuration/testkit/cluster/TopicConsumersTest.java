@@ -3,9 +3,11 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.DurableObjectTopic;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.DurableTopic.Start;
+import io.murmuration.consensus.Election;
 import io.murmuration.consensus.ObjectQueue;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.testkit.junit.MurmurationTest;
@@ -15,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -189,6 +192,66 @@ class TopicConsumersTest {
         until(cluster, () -> !handled.isEmpty());
 
         assertThat(handled).containsExactly("tea");
+    }
+
+    @Test
+    void aSkipDoesNotWaitForAListenerThatTriesAgain(Cluster cluster) {
+        DurableTopic topic = cluster.node(1).coordination().topic("orders");
+        AtomicInteger calls = new AtomicInteger();
+        cluster.await(topic.publishAll(List.of(Bytes.of("poison"), Bytes.of("tea"))));
+        topic.subscribe("billing", Start.oldest(), message -> {
+            if (calls.incrementAndGet() == 3) {
+                try {
+                    new CountDownLatch(1).await();
+                } finally {
+                    handled.add("interrupted");
+                }
+            }
+            handle(message);
+        });
+        until(cluster, () -> calls.get() == 3 && billing(cluster).failures() == 2);
+
+        assertThat(cluster.await(topic.skip("billing"))).hasValue(1);
+        cluster.time().advance(MOMENT.multipliedBy(2));
+
+        Awaitility.await().until(() -> handled.contains("interrupted"));
+        until(cluster, () -> handled.contains("tea"));
+    }
+
+    @Test
+    void aListenerMayCloseItsConsumerAndFinishesItsMessage(Cluster cluster) {
+        DurableTopic topic = cluster.node(1).coordination().topic("orders");
+        AtomicReference<Coordination.Leading> first = new AtomicReference<>();
+        first.set(topic.consume("billing", Start.oldest(), message -> {
+            first.get().close();
+            handled.add("first " + message.text());
+        }));
+        cluster.await(topic.publishAll(List.of(Bytes.of("tea"), Bytes.of("milk"))));
+        until(cluster, () -> !handled.isEmpty());
+
+        topic.consume("billing", Start.oldest(), message -> handled.add("second " + message.text()));
+        until(cluster, () -> handled.size() > 1);
+
+        assertThat(handled).containsExactly("first tea", "second milk");
+        Election election = cluster.node(1).coordination().election("topics/orders/billing");
+        assertThat(cluster.await(election.candidates())).hasSize(1);
+    }
+
+    @Test
+    void anInterruptThatAListenerLeavesDoesNotFailTheNextMessage(Cluster cluster) {
+        DurableTopic topic = cluster.node(1).coordination().topic("orders");
+        cluster.await(topic.publishAll(List.of(Bytes.of("tea"), Bytes.of("milk"), Bytes.of("sugar"))));
+
+        topic.skippingAfter(1).consume("billing", Start.oldest(), message -> {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            handle(message);
+            Thread.currentThread().interrupt();
+        });
+        until(cluster, () -> handled.contains("sugar"));
+
+        assertThat(handled).containsExactly("tea", "milk", "sugar");
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.murmuration.consensus.internal.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.murmuration.consensus.LeaderTask;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.internal.client.GroupClient;
 import java.util.UUID;
@@ -11,16 +11,34 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Has a subscription for as long as this node leads. Leadership passes on only when the listener
  * has returned and its position is stored.
- *
- * @param subscribe starts a subscription that calls its listener only while a test holds
  */
-public record TopicConsumer(Function<BooleanSupplier, TopicSubscriber> subscribe) implements LeaderTask {
+public final class TopicConsumer implements Coordination.Leading {
 
     private static final int NAME_BYTES = 256;
+
+    private final Function<BooleanSupplier, TopicSubscriber> subscribe;
+    private final CompletableFuture<Coordination.Leading> candidate = new CompletableFuture<>();
+
+    /** The subscription of the latest leadership. Its listener waits until it is set. */
+    private @Nullable TopicSubscriber current;
+
+    private volatile boolean closedByListener;
+
+    /** @param subscribe starts a subscription that calls its listener only while a test holds */
+    public TopicConsumer(Function<BooleanSupplier, TopicSubscriber> subscribe) {
+        this.subscribe = subscribe;
+    }
+
+    /** Takes part in the election of a subscriber. */
+    public Coordination.Leading start(NodeTopics node, String topic, String subscriber) {
+        candidate.complete(node.lead().apply(election(topic, subscriber), this::run));
+        return this;
+    }
 
     /** Returns the name of the election of a subscriber. */
     public static String election(String topic, String subscriber) {
@@ -29,9 +47,18 @@ public record TopicConsumer(Function<BooleanSupplier, TopicSubscriber> subscribe
         return bytes.length <= NAME_BYTES ? name : "topics/" + UUID.nameUUIDFromBytes(bytes);
     }
 
-    @Override
-    public void run(Leadership leadership) throws InterruptedException {
-        TopicSubscriber subscription = subscribe.apply(leadership::isValid);
+    private synchronized TopicSubscriber subscribe(Leadership leadership) {
+        TopicSubscriber subscription = subscribe.apply(() -> !closedByListener && leadership.isValid());
+        current = subscription;
+        return subscription;
+    }
+
+    private synchronized @Nullable TopicSubscriber current() {
+        return current;
+    }
+
+    private void run(Leadership leadership) throws InterruptedException {
+        TopicSubscriber subscription = subscribe(leadership);
         CompletableFuture<Void> ended = subscription.ended().toCompletableFuture();
         try {
             ended.get();
@@ -42,6 +69,22 @@ public record TopicConsumer(Function<BooleanSupplier, TopicSubscriber> subscribe
             subscription.interrupt();
             ended.exceptionally(logged -> null).join();
             throw deposed;
+        } finally {
+            if (closedByListener) {
+                candidate.join().close();
+            }
+        }
+    }
+
+    /** The leader waits for the listener, so the listener leaves it to the leader to withdraw. */
+    @Override
+    public void close() {
+        TopicSubscriber subscription = current();
+        if (subscription != null && subscription.runsThisThread()) {
+            closedByListener = true;
+            subscription.stop();
+        } else {
+            candidate.join().close();
         }
     }
 }

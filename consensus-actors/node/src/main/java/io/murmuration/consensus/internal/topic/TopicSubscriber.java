@@ -81,6 +81,9 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     /** Whether a delivery runs, or is scheduled. */
     private boolean delivering;
 
+    /** Numbers the calls of the listener. */
+    private long callsBegun;
+
     /** Whether it is looked at how long the calls of the listener take. */
     private boolean watched;
 
@@ -211,6 +214,12 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
         try (run) {
             for (Message next = enter(); next != null; next = enter()) {
                 call(next);
+                if (Thread.interrupted()) {
+                    // It is not meant for the next message. An executor that was shut down refuses.
+                    leave();
+                    store.kv().timing().after(Duration.ZERO, this::schedule);
+                    return;
+                }
             }
         } catch (Throwable thrown) {
             leave();
@@ -257,34 +266,37 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
         }
     }
 
-    /**
-     * Looks each second whether the listener still has the message after the position {@code at}.
-     */
-    private void watch(String own, long at, int looks) {
+    /** Looks each second whether the listener is still in the call with this number. */
+    private void watch(String own, long call, int looks) {
         store.kv().timing().after(LOOK, () -> {
+            long now;
+            long at;
             synchronized (this) {
+                now = callsBegun;
+                at = position;
                 watched = calling != null && !closed;
                 if (!watched) {
                     return;
                 }
             }
-            long now = position;
-            if (now == at && looks == HANGS_FROM) {
+            boolean hangs = now == call && looks > HANGS_FROM;
+            if (now == call && looks == HANGS_FROM) {
                 LOG.warn("listener has not returned: topic={} position={} seconds={}", topic(), at + 1, looks);
                 report(new Problem(at + 1, 1, "its listener has not returned for " + looks + " s or more"));
-            } else if (now == at && looks > HANGS_FROM) {
-                store.problem(own).thenAccept(problem -> interruptIfSkipped(problem, at + 1));
+            } else if (hangs || reported) {
+                store.problem(own).thenAccept(problem -> interruptIfSkipped(problem, at + 1, hangs));
             }
-            watch(own, now, now == at ? looks + 1 : 0);
+            watch(own, now, now == call ? looks + 1 : 0);
         });
     }
 
-    private synchronized void interruptIfSkipped(Problem problem, long hanging) {
+    private synchronized void interruptIfSkipped(Problem problem, long hanging, boolean hangs) {
         if (problem.skips(hanging) && skipped != hanging && position == hanging - 1) {
             LOG.warn("message skipped on request, listener interrupted: topic={} position={}", topic(), hanging);
             skipped = hanging;
             interrupt();
-        } else if (problem.skips(hanging)
+        } else if (hangs
+                && problem.skips(hanging)
                 && position == hanging - 1
                 && problem.error().equals(Problem.SKIPPED)) {
             LOG.error("listener ignores the interrupt, restart this node: topic={} position={}", topic(), hanging);
@@ -332,9 +344,10 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
             Message next = closed ? null : reader.peek();
             delivering = next != null;
             calling = next == null ? null : Thread.currentThread();
+            callsBegun++;
             if (next != null && subscriber != null && !watched) {
                 watched = true;
-                watch(subscriber, position, 1);
+                watch(subscriber, callsBegun, 1);
             }
             if (skipped == position && skipped > 0) {
                 Thread.interrupted(); // that was meant for the message before
@@ -465,11 +478,13 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     @Override
     public void close() {
         end(null);
-        synchronized (this) {
-            if (calling == Thread.currentThread() || EventLoop.runsThisThread()) {
-                return;
-            }
+        if (!runsThisThread() && !EventLoop.runsThisThread()) {
+            quiet.join();
         }
-        quiet.join();
+    }
+
+    /** Returns whether the listener calls this. */
+    synchronized boolean runsThisThread() {
+        return calling == Thread.currentThread();
     }
 }
