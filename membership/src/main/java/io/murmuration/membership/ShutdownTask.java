@@ -52,7 +52,8 @@ public final class ShutdownTask {
         shutdown.addTask(laterPhase, name, once);
     }
 
-    private static boolean isInAkkaCluster(ActorSystem<?> system) {
+    /** Returns whether the tasks wait for their later phases. */
+    public static boolean isInAkkaCluster(ActorSystem<?> system) {
         akka.actor.ActorSystem classic = Adapter.toClassic(system);
         return classic.settings().HasCluster()
                 && MEMBER.contains(Cluster.get(classic).selfMember().status());

@@ -235,12 +235,29 @@ public final class Coordination implements Extension {
             });
         }
         shutdown.addTask(waitsIn, "murmuration-running-code", this::stopCodeOnce);
+        if (settings.isTransient() && !settings.backups().dir().isEmpty()) {
+            if (StopPhase.comesInTime(system, StoreStop.PHASE)) {
+                shutdown.addTask(StoreStop.PHASE, "murmuration-last-backup", this::awaitLastBackup);
+            } else {
+                LOG.warn(
+                        "this node will not wait for a slow final backup: let the phase before-cluster-shutdown"
+                                + " of akka.coordinated-shutdown.phases depend on {}",
+                        StoreStop.PHASE);
+            }
+        }
         ShutdownTask.add(
                 system,
                 CoordinatedShutdown.PhaseBeforeClusterShutdown(),
                 CoordinatedShutdown.PhaseClusterShutdown(),
                 "murmuration-hand-over",
                 this::handOver);
+    }
+
+    /** If the phase before has run out of time, the replica has not been asked to stop yet. */
+    private synchronized CompletionStage<Done> awaitLastBackup() {
+        boolean due = handedOver != null
+                || (!stopCodeOnce().toCompletableFuture().isDone() && !ShutdownTask.isInAkkaCluster(system));
+        return due ? handOver() : CompletableFuture.completedStage(Done.getInstance());
     }
 
     /**
@@ -333,11 +350,12 @@ public final class Coordination implements Extension {
     private synchronized CompletionStage<Done> handOver() {
         CompletionStage<Done> running = handedOver;
         if (running == null) {
-            running = AskPattern.ask(
+            StoreStop stop = new StoreStop(store.timing(), STOPPING.plus(settings.shutdown().timeout()));
+            running = stop.await(AskPattern.<CoordinationActor.Command, Done>ask(
                     node,
-                    CoordinationActor.Stop::new,
-                    STOPPING.plus(settings.shutdown().timeout()),
-                    system.scheduler());
+                    replyTo -> new CoordinationActor.Stop(replyTo, stop::moved),
+                    StoreStop.LONGEST,
+                    system.scheduler()));
             handedOver = running;
         }
         return running;

@@ -20,11 +20,14 @@ record StopPhase(String name, Duration time) {
 
     static StopPhase of(ActorSystem<?> system) {
         CoordinatedShutdown shutdown = CoordinatedShutdown.get(Adapter.toClassic(system));
-        List<String> order = shutdown.orderedPhases();
-        int own = order.indexOf(OWN);
-        String name = own >= 0 && own < order.indexOf(CoordinatedShutdown.PhaseBeforeClusterShutdown())
-                ? OWN
-                : CoordinatedShutdown.PhaseServiceStop();
+        String name = comesInTime(system, OWN) ? OWN : CoordinatedShutdown.PhaseServiceStop();
         return new StopPhase(name, Duration.ofMillis(shutdown.timeout(name).toMillis()));
+    }
+
+    /** Returns whether Akka runs that phase before the node leaves its cluster. */
+    static boolean comesInTime(ActorSystem<?> system, String phase) {
+        List<String> order = CoordinatedShutdown.get(Adapter.toClassic(system)).orderedPhases();
+        int place = order.indexOf(phase);
+        return place >= 0 && place < order.indexOf(CoordinatedShutdown.PhaseBeforeClusterShutdown());
     }
 }

@@ -30,6 +30,7 @@ final class SettingsTidy {
             "akka.actor.serializers",
             "akka.actor.serialization-bindings",
             "akka.coordinated-shutdown.phases.murmuration-workers-stop",
+            "akka.coordinated-shutdown.phases.murmuration-store-stop",
             "akka.serialization.jackson");
 
     private final String path;

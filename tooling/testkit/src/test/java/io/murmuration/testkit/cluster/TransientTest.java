@@ -2,6 +2,7 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.CoordinatedShutdown;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.Bytes;
@@ -74,6 +75,26 @@ class TransientTest {
             assertThat(files(".final")).isEmpty();
             assertThat(read(platform)).isEqualTo("three");
             assertThat(put(platform, "again")).isGreaterThan(before);
+        }
+    }
+
+    @Test
+    void theLastBackupIsWrittenEvenIfTheOtherPhasesOfTheShutdownRunOutOfTime() {
+        try (Platform platform = withBackups("expect = 1")) {
+            Instance last = platform.start(1, """
+                            akka.coordinated-shutdown.default-phase-timeout = 1 ms
+                            akka.coordinated-shutdown.phases.murmuration-workers-stop.timeout = 1 ms
+                            """).get(0);
+            platform.pass(A_WHILE);
+            put(platform, "after the scheduled backup");
+            // The shutdown hook holds the process for this long.
+            assertThat(CoordinatedShutdown.get(last.process.system()).totalTimeout().toHours())
+                    .isGreaterThan(24);
+
+            platform.stop(platform.running);
+            platform.start(1);
+
+            assertThat(read(platform)).isEqualTo("after the scheduled backup");
         }
     }
 

@@ -6,6 +6,8 @@ import io.murmuration.consensus.log.RealDisk;
 import io.murmuration.security.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,6 +24,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +74,7 @@ public final class BackupFolder implements BackupPlace {
         String name = begin + TIME.format(backup.head().taken());
         Path temporary = folder.resolve(name + TEMPORARY);
         try {
-            writeChecked(backup, temporary);
+            writeChecked(backup, temporary, bytes -> {});
             Path file = folder.resolve(name + END);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             new RealDisk(folder).syncDirectory();
@@ -85,10 +88,10 @@ public final class BackupFolder implements BackupPlace {
         }
     }
 
-    /** Writes a new file, and reads it back. */
-    static Summary writeChecked(Backup backup, Path file) throws IOException {
-        Summary written = write(backup, file);
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
+    /** Writes a new file, and reads it back. Reports the numbers of bytes of both. */
+    static Summary writeChecked(Backup backup, Path file, LongConsumer progress) throws IOException {
+        Summary written = write(backup, file, progress);
+        try (InputStream in = new BufferedInputStream(reporting(Files.newInputStream(file), progress), 1 << 16)) {
             if (!Backup.verify(in).equals(written)) {
                 throw new IOException(file + " reads back differently than it was written: check the disk");
             }
@@ -96,13 +99,34 @@ public final class BackupFolder implements BackupPlace {
         return written;
     }
 
-    private static Summary write(Backup backup, Path file) throws IOException {
+    private static Summary write(Backup backup, Path file, LongConsumer progress) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16);
+            OutputStream out = new BufferedOutputStream(reporting(Channels.newOutputStream(channel), progress), 1 << 16);
             Summary written = backup.writeTo(out);
             channel.force(true);
             return written;
         }
+    }
+
+    private static InputStream reporting(InputStream file, LongConsumer progress) {
+        return new FilterInputStream(file) {
+            @Override
+            public int read(byte[] bytes, int from, int length) throws IOException {
+                int count = in.read(bytes, from, length);
+                progress.accept(Math.max(0, count));
+                return count;
+            }
+        };
+    }
+
+    private static OutputStream reporting(OutputStream file, LongConsumer progress) {
+        return new FilterOutputStream(file) {
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                out.write(bytes, from, length);
+                progress.accept(length);
+            }
+        };
     }
 
     /** Returns this cluster's files, oldest first. */

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -229,13 +230,18 @@ public final class TransientBackups implements BackupPlace {
      */
     @Override
     public Path save(Backup backup) throws IOException {
+        return save(backup, bytes -> {});
+    }
+
+    /** Does the same, and reports the numbers of bytes that it writes and reads back. */
+    public Path save(Backup backup, LongConsumer progress) throws IOException {
         PrivateFiles.createFolder(folder);
         deleteLeftovers();
         makeRoom(false);
         Path temporary = folder.resolve(names.temporary());
         String name;
         try {
-            name = names.of(BackupFolder.writeChecked(backup, temporary));
+            name = names.of(BackupFolder.writeChecked(backup, temporary, progress));
             Files.move(temporary, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             if (FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded")) {

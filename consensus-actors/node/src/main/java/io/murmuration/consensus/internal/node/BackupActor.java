@@ -47,7 +47,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     /**
      * Dependencies of the actor.
      *
-     * @param timeToStop within which a final backup must be written; zero if this node writes none
+     * @param timeToStop that the platform is assumed to give a final backup; zero if this node writes none
      * @param backup returns the state of the node's replicas
      * @param replica the actor of the store's replica, with which this one stops
      * @param events receives the result of each backup, on the actor's thread
@@ -160,9 +160,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     private void warnIfSlow(Duration took) {
         if (!parts.timeToStop().isZero() && took.multipliedBy(2).compareTo(parts.timeToStop()) > 0) {
             LOG.warn(
-                    "backups are so slow that a final one may not be finished: took={} time-to-stop={} advice=\"set"
-                            + " murmuration.consensus.shutdown.timeout to three times as long as a backup takes, and"
-                            + " let the platform wait longer than that\"",
+                    "backups are so slow that a final one may not be finished: took={} time-to-stop={} advice=\"let the"
+                            + " platform wait three times as long as a backup takes before it kills the process, and"
+                            + " set murmuration.consensus.shutdown.timeout to that time\"",
                     took,
                     parts.timeToStop());
         }

@@ -100,11 +100,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     /** Completes {@code last} when the handover has ended, with whether a backup may be due. */
     public record AwaitRelief(CompletableFuture<Boolean> last) implements Command {}
 
-    /** Transfers leadership, syncs the log and closes everything. */
-    public record Stop(ActorRef<Done> replyTo) implements Command {}
+    /** Transfers leadership and closes everything. A last backup reports its bytes. */
+    public record Stop(ActorRef<Done> replyTo, LongConsumer progress) implements Command {}
 
     /** The sessions of this node were ended, or the deadline for that has passed. */
-    record SessionsEnded(ActorRef<Done> replyTo, String outcome) implements Command {}
+    record SessionsEnded(Stop stop, String outcome) implements Command {}
 
     /** Starts a replica of an application's group. */
     public record Host(Replicated<?, ?> replicated) implements Command {}
@@ -943,7 +943,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         ending = true;
         timers.cancelAll();
         recovery.close();
-        ShutdownSequence.endSessions(getContext(), client, stop.replyTo());
+        ShutdownSequence.endSessions(getContext(), client, stop);
         return this;
     }
 
@@ -953,7 +953,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         ReplicaHost hosts = replicaHost;
         Runnable close = () -> close(ended, outcome == Handover.Outcome.OUT);
         if (transientNode != null && hosts != null && hosts.isActive()) {
-            transientNode.end(hosts, outcome, close);
+            transientNode.end(hosts, outcome, ended.stop().progress(), close);
         } else {
             close.run();
         }

@@ -35,14 +35,14 @@ final class ShutdownSequence {
     static void endSessions(
             ActorContext<CoordinationActor.Command> context,
             ActorRef<ClientActor.Command> client,
-            ActorRef<Done> replyTo) {
+            CoordinationActor.Stop stop) {
         LOG.debug("ending sessions: within={}", SESSIONS);
         context.ask(
                 ClientActor.Released.class,
                 client,
                 SESSIONS.plus(MARGIN),
                 answer -> new ClientActor.Release(SESSIONS, answer),
-                (released, failure) -> new SessionsEnded(replyTo, text(released, failure)));
+                (released, failure) -> new SessionsEnded(stop, text(released, failure)));
     }
 
     private static String text(ClientActor.@Nullable Released released, @Nullable Throwable failure) {
@@ -59,7 +59,7 @@ final class ShutdownSequence {
         Runnable end = () -> {
             resources.forEach(Runnable::run);
             LOG.info("consensus stopped: sessions={}", sessions.outcome());
-            sessions.replyTo().tell(Done.getInstance());
+            sessions.stop().replyTo().tell(Done.getInstance());
         };
         if (replicaHost == null) {
             end.run();

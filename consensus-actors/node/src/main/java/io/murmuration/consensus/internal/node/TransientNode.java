@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,8 +95,10 @@ final class TransientNode {
     /**
      * Saves what would be lost with this node. The last voter stops acknowledging, writes a final
      * backup, and never serves again. A replica that was not relieved writes an ordinary one.
+     *
+     * @param progress receives the numbers of bytes that the backup writes and reads back
      */
-    void end(ReplicaHost hosts, Handover.Outcome outcome, Runnable then) {
+    void end(ReplicaHost hosts, Handover.Outcome outcome, LongConsumer progress, Runnable then) {
         boolean isLast = outcome == Handover.Outcome.LAST;
         if (outcome == Handover.Outcome.OUT || (!isLast && !storage.hasBackups())) {
             then.run();
@@ -110,17 +113,17 @@ final class TransientNode {
                         LOG.warn("no last backup is written: reason={}", refused.getMessage());
                         then.run();
                     } else {
-                        node.stopReplicas(() -> aside.execute(() -> save(last, isLast, then)));
+                        node.stopReplicas(() -> aside.execute(() -> save(last, isLast, progress, then)));
                     }
                 },
                 node);
     }
 
-    private void save(Backup last, boolean isLast, Runnable then) {
+    private void save(Backup last, boolean isLast, LongConsumer progress, Runnable then) {
         try {
             if (!isLast) {
-                storage.rescue(last);
-            } else if (storage.end(last)) {
+                storage.rescue(last, progress);
+            } else if (storage.end(last, progress)) {
                 node.execute(() -> node.leaves(Stage.ENDED));
             }
         } finally {

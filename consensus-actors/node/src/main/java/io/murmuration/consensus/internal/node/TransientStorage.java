@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,11 +78,11 @@ final class TransientStorage {
     }
 
     /** Writes a backup that is not final, of a replica that no other node has taken over. */
-    void rescue(Backup state) {
+    void rescue(Backup state, LongConsumer progress) {
         try {
             LOG.info(
                     "backup written: file={} revision={}",
-                    Objects.requireNonNull(backups).save(state),
+                    Objects.requireNonNull(backups).save(state, progress),
                     state.revision());
         } catch (IOException e) {
             LOG.error("backup failed: reason={}", FileErrors.text(e));
@@ -187,7 +188,7 @@ final class TransientStorage {
      *
      * @return false if the backup was not written: the directory then keeps the store
      */
-    boolean end(Backup last) {
+    boolean end(Backup last, LongConsumer progress) {
         TransientBackups folder = backups;
         if (folder == null) {
             directory.discard();
@@ -198,7 +199,7 @@ final class TransientStorage {
         LOG.info("writing the final backup, which is lost if this process ends first: revision={}", last.revision());
         Path file;
         try {
-            file = folder.save(last);
+            file = folder.save(last, progress);
         } catch (IOException e) {
             LOG.error(
                     "final backup failed, so the store stays in {}: reason={}", directory.place(), FileErrors.text(e));

@@ -58,6 +58,15 @@ class TransientBackupsTest {
     }
 
     @Test
+    void everyByteThatIsWrittenOrReadBackCountsAsProgress() throws IOException {
+        long[] moved = {0};
+
+        Path file = shop(2).save(backup(7, 0), bytes -> moved[0] += bytes);
+
+        assertThat(moved[0]).isEqualTo(2 * Files.size(file));
+    }
+
+    @Test
     void theHighestRevisionsOfSuccessiveClustersAreKeptWhateverTheClocksSay() throws IOException {
         saveFinal(shop(2), backup(9, 50));
         Path second = shop(2).save(backup(10, 40));
@@ -174,7 +183,7 @@ class TransientBackupsTest {
     @Test
     void aFileOfAnOperatorCountsByItsRevisionAndIsNeverDeleted() throws IOException {
         Path imported = folder.resolve("murmuration-shop.import.backup");
-        BackupFolder.writeChecked(backup(7, 0), imported);
+        BackupFolder.writeChecked(backup(7, 0), imported, bytes -> {});
         assertThat(shop(1).best()).contains(new Best(name(imported), 7, false, NOON));
         shop(1).foundedFrom(name(imported));
 
