@@ -350,7 +350,8 @@ public final class Coordination implements Extension {
     private synchronized CompletionStage<Done> handOver() {
         CompletionStage<Done> running = handedOver;
         if (running == null) {
-            StoreStop stop = new StoreStop(store.timing(), STOPPING.plus(settings.shutdown().timeout()));
+            StoreStop stop = new StoreStop(
+                    store.timing(), STOPPING.plus(settings.shutdown().timeout()));
             running = stop.await(AskPattern.<CoordinationActor.Command, Done>ask(
                     node,
                     replyTo -> new CoordinationActor.Stop(replyTo, stop::moved),

@@ -2,6 +2,7 @@ package io.murmuration.consensus.bootstrap;
 
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.State;
+import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.util.ArrayList;
@@ -90,12 +91,21 @@ public record Fleet(String self, List<Instance> instances) {
                 .anyMatch(each -> each.holds(cluster) || !each.advertisement().isTransient());
     }
 
+    /** Returns whether the seeds list addresses, but none of a live member of that cluster. */
+    public boolean isUnlisted(long cluster, List<Address> seeds) {
+        return !seeds.isEmpty()
+                && instances.stream()
+                        .filter(each ->
+                                each.member().isLive() && each.advertisement().clusterId() == cluster)
+                        .noneMatch(each -> seeds.stream().anyMatch(each.member().address()::isSameAs));
+    }
+
     /** Returns whether a live member says that it leaves. */
     public boolean isAnyLeaving() {
         return instances.stream().anyMatch(each -> each.member().isLive() && each.stage() == Stage.LEAVING);
     }
 
-    /** Returns whether the last voter of that cluster has said that it never serves again. */
+    /** Returns whether a member of that cluster has said that it is over. */
     public boolean hasEnded(long cluster) {
         return instances.stream()
                 .anyMatch(each ->

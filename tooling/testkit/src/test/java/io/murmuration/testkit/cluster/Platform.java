@@ -160,6 +160,16 @@ final class Platform implements AutoCloseable {
                         duration, paused.process::resume, timer.process.system().executionContext());
     }
 
+    /** Cuts the network between these instances and the next ones that are launched. */
+    void cutFromNext(List<Instance> instances, int next) {
+        for (Instance each : instances) {
+            for (int number = all.size() + 1; number <= all.size() + next; number++) {
+                links.cutOneWay(each.number, number);
+                links.cutOneWay(number, each.number);
+            }
+        }
+    }
+
     void crash(List<Instance> instances) {
         for (Instance each : List.copyOf(instances)) {
             each.process.crash();

@@ -16,6 +16,7 @@ import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,7 +89,9 @@ class TransientTest {
             platform.pass(A_WHILE);
             put(platform, "after the scheduled backup");
             // The shutdown hook holds the process for this long.
-            assertThat(CoordinatedShutdown.get(last.process.system()).totalTimeout().toHours())
+            assertThat(CoordinatedShutdown.get(last.process.system())
+                            .totalTimeout()
+                            .toHours())
                     .isGreaterThan(24);
 
             platform.stop(platform.running);
@@ -96,6 +99,45 @@ class TransientTest {
 
             assertThat(read(platform)).isEqualTo("after the scheduled backup");
         }
+    }
+
+    @Test
+    void aCutOffClusterEndsWhenThePlatformHasReplacedIt() {
+        try (Platform platform = withBackups("")) {
+            List<Instance> former = platform.start(3);
+            platform.pass(A_WHILE);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            former.forEach(each -> each.coordination.listen(told::add, Runnable::run));
+            platform.cutFromNext(former, 3);
+            platform.listed.clear();
+            platform.start(3);
+            platform.pass(A_WHILE);
+
+            for (Instance each : former) {
+                assertThat(writes(platform, each)).as(each.name()).isFalse();
+            }
+            assertThat(told)
+                    .filteredOn(CoordinationEvent.Stopped.class::isInstance)
+                    .anyMatch(each -> each.toString().contains("was replaced"));
+            assertThat(writes(platform, newest(platform))).isTrue();
+            assertThat(platform.stop(former)).isLessThan(Duration.ofSeconds(5));
+        }
+    }
+
+    @Test
+    void anotherDeploymentThatUsesTheSameBackupsEndsNoCluster() throws IOException {
+        try (Platform platform = withBackups("expect = 1")) {
+            Instance first = platform.start(1).get(0);
+            Path clusters = files(".clusters").get(0);
+            Files.writeString(clusters, "abcd\n", StandardOpenOption.APPEND);
+            platform.pass(A_WHILE);
+
+            assertThat(writes(platform, first)).isTrue();
+        }
+    }
+
+    private static boolean writes(Platform platform, Instance at) {
+        return platform.await(at.coordination.kv().put("key", "later").handle((revision, failure) -> failure == null));
     }
 
     @Test

@@ -101,7 +101,8 @@ public final class BackupFolder implements BackupPlace {
 
     private static Summary write(Backup backup, Path file, LongConsumer progress) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            OutputStream out = new BufferedOutputStream(reporting(Channels.newOutputStream(channel), progress), 1 << 16);
+            OutputStream out =
+                    new BufferedOutputStream(reporting(Channels.newOutputStream(channel), progress), 1 << 16);
             Summary written = backup.writeTo(out);
             channel.force(true);
             return written;

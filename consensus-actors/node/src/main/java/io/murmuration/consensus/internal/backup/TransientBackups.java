@@ -309,6 +309,14 @@ public final class TransientBackups implements BackupPlace {
         return place >= 0 && place < ids.size() - 1;
     }
 
+    /** Returns whether another cluster was founded after that one. */
+    public boolean hasSuccessor(long cluster) throws IOException {
+        List<String> ids = clusters();
+        ids.removeIf(familyOf(ENDED)::equals);
+        int place = ids.indexOf(familyOf(cluster));
+        return place >= 0 && place < ids.size() - 1;
+    }
+
     private List<String> clusters() throws IOException {
         try (InputStream in = Files.newInputStream(folder.resolve(names.clusters()))) {
             String text = new String(in.readNBytes(16 * CLUSTERS_KEPT), StandardCharsets.US_ASCII);

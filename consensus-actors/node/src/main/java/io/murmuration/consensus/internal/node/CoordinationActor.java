@@ -37,7 +37,6 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.session.SessionOwner;
-import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Membership;
@@ -57,7 +56,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -290,8 +288,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             own.usedBy(membership.settings().name());
             if (settings.isTransient()) {
                 String cluster = membership.settings().swim().cluster();
-                Executor aside = getContext().getSystem().dispatchers().lookup(Aside.WORK);
-                transientNode = new TransientNode(this, new TransientStorage(settings, cluster, own), aside);
+                TransientStorage storage = new TransientStorage(settings, cluster, own);
+                transientNode = new TransientNode(this, storage, getContext().getSystem());
             }
             transport = environment.listening(
                     getContext().getExecutionContext(),

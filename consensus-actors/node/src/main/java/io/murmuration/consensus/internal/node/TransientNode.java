@@ -1,9 +1,11 @@
 package io.murmuration.consensus.internal.node;
 
+import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.transport.Aside;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,13 +25,14 @@ final class TransientNode {
     private final CoordinationActor node;
     private final TransientStorage storage;
     private final Executor aside;
+    private final SuccessorWatch successors;
     private String logged = "";
 
-    /** @param aside runs work that blocks */
-    TransientNode(CoordinationActor node, TransientStorage storage, Executor aside) {
+    TransientNode(CoordinationActor node, TransientStorage storage, ActorSystem<?> system) {
         this.node = node;
         this.storage = storage;
-        this.aside = aside;
+        aside = system.dispatchers().lookup(Aside.WORK);
+        successors = new SuccessorWatch(node, storage, system);
         storage.leaveFormerCluster();
         aside.execute(storage::checkFolder);
     }
@@ -72,19 +75,39 @@ final class TransientNode {
         });
     }
 
-    /** Starts over as an empty node if the last voter has ended the cluster. Returns whether so. */
+    /**
+     * Starts over as an empty node if another member says that the cluster is over. If this node
+     * finds that out itself, it says so and stops. Returns whether it does one of these.
+     */
     boolean leavesEnded(Fleet fleet, long cluster, Runnable startOver) {
-        if (!fleet.hasEnded(cluster)) {
+        boolean ended = fleet.hasEnded(cluster);
+        if (!ended && !successors.isReplaced(cluster)) {
             return false;
         }
-        LOG.warn(
-                "the last voter has ended the cluster, so this node starts over: cluster={}",
-                Long.toHexString(cluster));
+        successors.watchNone();
+        if (!ended) {
+            stopReplaced(cluster, startOver);
+            return true;
+        }
+        LOG.warn("the cluster has ended, so this node starts over: cluster={}", Long.toHexString(cluster));
         node.stopReplicas(() -> {
             storage.setAside("Cluster " + Long.toHexString(cluster) + " has ended");
             startOver.run();
         });
         return true;
+    }
+
+    /** The node stays a member, so that the others hear of the end. Its files stay, too. */
+    private void stopReplaced(long cluster, Runnable forget) {
+        node.leaves(Stage.ENDED);
+        node.stopReplicas(() -> {
+            forget.run();
+            node.fail(
+                    "",
+                    new IllegalStateException("cluster " + Long.toHexString(cluster) + " was replaced: the backup"
+                            + " folder names a newer one, and the seeds list none of its instances. Its writes since"
+                            + " the backup from which that one began are lost. Stop this instance"));
+        });
     }
 
     /** Deletes the files of a node that no group needs any more. */
@@ -99,6 +122,7 @@ final class TransientNode {
      * @param progress receives the numbers of bytes that the backup writes and reads back
      */
     void end(ReplicaHost hosts, Handover.Outcome outcome, LongConsumer progress, Runnable then) {
+        successors.watchNone();
         boolean isLast = outcome == Handover.Outcome.LAST;
         if (outcome == Handover.Outcome.OUT || (!isLast && !storage.hasBackups())) {
             then.run();

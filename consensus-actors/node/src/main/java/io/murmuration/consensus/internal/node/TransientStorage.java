@@ -57,6 +57,17 @@ final class TransientStorage {
         }
     }
 
+    /** Returns whether the folder can be read, and says that a cluster began after this one. */
+    boolean hasSuccessor(long cluster) {
+        try {
+            return backups != null && backups.hasSuccessor(cluster);
+        } catch (IOException e) {
+            // Backups report a broken folder.
+            LOG.debug("the backup folder does not say whether this cluster is over: reason={}", FileErrors.text(e));
+            return false;
+        }
+    }
+
     /** Logs an error now, rather than when this node is the last voter. */
     void checkFolder() {
         try {
