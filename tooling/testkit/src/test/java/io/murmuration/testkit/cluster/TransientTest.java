@@ -141,6 +141,20 @@ class TransientTest {
     }
 
     @Test
+    void aRestartedInstanceIsNotTakenForAClientThatIsReady() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> all = platform.start(3);
+            platform.crash(all.subList(0, 1));
+            Instance again = platform.restart(all.get(0));
+
+            platform.awaitExactly(again.joined::isDone);
+            assertThat(again.waiting).contains("continues from its files");
+
+            platform.await("it is ready", () -> again.waiting.isEmpty());
+        }
+    }
+
+    @Test
     void manyThatStartTogetherFoundOneClusterInWhichFiveHoldAReplica() {
         try (Platform platform = new Platform("transient = on")) {
             List<Instance> all = platform.start(9);

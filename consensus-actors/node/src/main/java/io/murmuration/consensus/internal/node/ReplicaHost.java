@@ -625,6 +625,11 @@ final class ReplicaHost {
         return store != null && store.active;
     }
 
+    /** Returns whether an earlier process has created the replica of the store. */
+    boolean isRestarted() {
+        return replicaId != 0 && !made;
+    }
+
     /** Returns the replica of a group; null if none runs here. */
     @Nullable
     HostedReplica hosted(String group) {

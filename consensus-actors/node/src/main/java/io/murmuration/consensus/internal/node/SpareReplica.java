@@ -63,6 +63,9 @@ final class SpareReplica {
         // A founder may have restored more than its heap holds, so it asks, too.
         if (hosts.replicaId() == 0) {
             node.waiting(ASKING);
+        } else if (hosts.isRestarted()) {
+            // Until its replica is advertised, the node looks like a client, which would be ready.
+            node.waiting("this node continues from its files, and has not heard from a leader yet");
         }
     }
 
