@@ -114,6 +114,7 @@ public final class Coordination implements Extension {
     private final StartReminder reminder;
     private final AtomicBoolean started = new AtomicBoolean();
     private @Nullable CompletionStage<Done> handedOver;
+    private volatile boolean awaitsRelief;
     private @Nullable CompletionStage<Done> codeStopped;
 
     /** Names of groups that this node has sent requests to, by their ids. */
@@ -235,12 +236,12 @@ public final class Coordination implements Extension {
             });
         }
         shutdown.addTask(waitsIn, "murmuration-running-code", this::stopCodeOnce);
-        if (settings.isTransient() && !settings.backups().dir().isEmpty()) {
+        if (settings.isTransient()) {
             if (StopPhase.comesInTime(system, StoreStop.PHASE)) {
-                shutdown.addTask(StoreStop.PHASE, "murmuration-last-backup", this::awaitLastBackup);
+                shutdown.addTask(StoreStop.PHASE, "murmuration-save-store", this::awaitStore);
             } else {
                 LOG.warn(
-                        "this node will not wait for a slow final backup: let the phase before-cluster-shutdown"
+                        "this node will not wait for a slow handover or backup: let the phase before-cluster-shutdown"
                                 + " of akka.coordinated-shutdown.phases depend on {}",
                         StoreStop.PHASE);
             }
@@ -253,11 +254,12 @@ public final class Coordination implements Extension {
                 this::handOver);
     }
 
-    /** If the phase before has run out of time, the replica has not been asked to stop yet. */
-    private synchronized CompletionStage<Done> awaitLastBackup() {
-        boolean due = handedOver != null
-                || (!stopCodeOnce().toCompletableFuture().isDone() && !ShutdownTask.isInAkkaCluster(system));
-        return due ? handOver() : CompletableFuture.completedStage(Done.getInstance());
+    /** Goes on waiting for the handover and the last backup, but no longer for running code. */
+    private CompletionStage<Done> awaitStore() {
+        if (awaitsRelief) {
+            return stopCodeOnce();
+        }
+        return ShutdownTask.isInAkkaCluster(system) ? CompletableFuture.completedStage(Done.getInstance()) : handOver();
     }
 
     /**
@@ -291,8 +293,10 @@ public final class Coordination implements Extension {
                 .thenCompose(done -> workers.close(limits))
                 .thenCompose(done -> {
                     CompletableFuture<Boolean> last = new CompletableFuture<>();
-                    node.tell(new CoordinationActor.AwaitRelief(last));
-                    return untilTerminated(last).exceptionally(ended -> false);
+                    StoreStop<Boolean> relief = new StoreStop<>(store.timing(), silenceOfStop());
+                    awaitsRelief = true;
+                    node.tell(new CoordinationActor.AwaitRelief(last, () -> relief.moved(0)));
+                    return relief.await(untilTerminated(last)).exceptionally(ended -> false);
                 })
                 // A final backup may take longer than Akka gives to the later phases.
                 .thenCompose(last -> last ? handOver() : CompletableFuture.completedStage(Done.getInstance()));
@@ -313,6 +317,10 @@ public final class Coordination implements Extension {
     private void leave() {
         // The rest is for the removal of the replica, or for a final backup.
         node.tell(new CoordinationActor.Leave(timeToStop().multipliedBy(4).dividedBy(5)));
+    }
+
+    private Duration silenceOfStop() {
+        return STOPPING.plus(settings.shutdown().timeout());
     }
 
     private Duration timeToStop() {
@@ -350,8 +358,7 @@ public final class Coordination implements Extension {
     private synchronized CompletionStage<Done> handOver() {
         CompletionStage<Done> running = handedOver;
         if (running == null) {
-            StoreStop stop = new StoreStop(
-                    store.timing(), STOPPING.plus(settings.shutdown().timeout()));
+            StoreStop<Done> stop = new StoreStop<>(store.timing(), silenceOfStop());
             running = stop.await(AskPattern.<CoordinationActor.Command, Done>ask(
                     node,
                     replyTo -> new CoordinationActor.Stop(replyTo, stop::moved),

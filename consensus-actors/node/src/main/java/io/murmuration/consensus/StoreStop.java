@@ -1,6 +1,5 @@
 package io.murmuration.consensus;
 
-import akka.Done;
 import io.murmuration.consensus.internal.client.Timing;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until consensus has stopped on this node, for as long as its last backup makes progress.
- * Any thread may use it.
+ * Waits for a step of the stop of consensus on this node, for as long as its handover or its last
+ * backup makes progress. Any thread may use it.
  */
-final class StoreStop {
+final class StoreStop<T> {
 
     /**
      * The phase of Akka's shutdown for this wait. Akka's shutdown hook holds the process for the
-     * time of the phases that have a task, so only nodes that may write a last backup add one. The
+     * time of the phases that have a task, so only transient nodes add one. The
      * name is sorted right after {@link StopPhase#OWN}.
      */
     static final String PHASE = "murmuration-store-stop";
@@ -31,7 +30,7 @@ final class StoreStop {
     private final Timing timing;
     private final Duration silence;
     private final AtomicLong bytes = new AtomicLong();
-    private final CompletableFuture<Done> outcome = new CompletableFuture<>();
+    private final CompletableFuture<T> outcome = new CompletableFuture<>();
     private volatile long movedNanos;
     private volatile Runnable callOff = () -> {};
 
@@ -42,14 +41,14 @@ final class StoreStop {
         movedNanos = timing.nowNanos();
     }
 
-    /** The backup has written or read back this many more bytes. */
+    /** There is progress, in which a backup has written or read back this many more bytes. */
     void moved(long more) {
         bytes.addAndGet(more);
         movedNanos = timing.nowNanos();
     }
 
     /** Returns the result of {@code stopped}, or a {@link TimeoutException}. Call it once. */
-    CompletionStage<Done> await(CompletionStage<Done> stopped) {
+    CompletionStage<T> await(CompletionStage<T> stopped) {
         look();
         stopped.whenComplete((done, failure) -> {
             callOff.run();

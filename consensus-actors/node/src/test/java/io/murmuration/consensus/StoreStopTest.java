@@ -15,7 +15,7 @@ class StoreStopTest {
     private final CompletableFuture<Done> stopped = new CompletableFuture<>();
     private long nanos;
 
-    private final StoreStop stop = new StoreStop(
+    private final StoreStop<Done> stop = new StoreStop<>(
             new Timing() {
                 @Override
                 public long nowNanos() {

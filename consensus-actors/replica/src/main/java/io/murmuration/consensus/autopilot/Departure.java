@@ -47,13 +47,17 @@ public final class Departure {
     private final long replica;
     private final boolean isTransient;
     private final long beganNanos;
-    private final long untilNanos;
+    private final long patienceNanos;
     private final Silence silence = new Silence(Duration.ofSeconds(1));
 
     /** The nodes whose replicas were present and stayed, at some time since this one leaves. */
     private final TreeSet<String> stayers = new TreeSet<>();
 
+    private long untilNanos;
     private long answeredNanos;
+
+    /** The longest log of a learner that has not caught up. */
+    private long heirIndex;
 
     /** The leader's last entry when it first seemed that the replica may stop; 0 = it may not. */
     private long settledIndex;
@@ -67,6 +71,7 @@ public final class Departure {
         this.isTransient = isTransient;
         beganNanos = nowNanos;
         answeredNanos = nowNanos;
+        this.patienceNanos = patienceNanos;
         untilNanos = nowNanos + patienceNanos;
     }
 
@@ -83,6 +88,32 @@ public final class Departure {
     /** Membership shows that most voters may answer, so the leader may only be slow. */
     public void majorityLives(long nowNanos) {
         answeredNanos = nowNanos;
+    }
+
+    /**
+     * Begins the patience anew if all voters leave, and an heir of this one is getting the state.
+     * This is for a group that no backup would save. Returns whether so.
+     *
+     * @param replicas of the leader's status
+     */
+    public boolean extendForHeir(List<ReplicaStatus> replicas, GroupView group, long nowNanos) {
+        ReplicaInfo own = group.replica(replica);
+        if (own == null || !own.voter() || group.replicaInfos().stream().anyMatch(any -> any.voter() && any.stays())) {
+            return false;
+        }
+        List<Long> behind = group.heirsOf(own).stream()
+                .filter(heir -> !heir.caughtUp())
+                .map(ReplicaInfo::replica)
+                .toList();
+        boolean advances = false;
+        for (ReplicaStatus each : replicas) {
+            if (each.active() && behind.contains(each.address().replica())) {
+                advances |= each.state().equals("snapshot") || each.matchIndex() > heirIndex;
+                heirIndex = Math.max(heirIndex, each.matchIndex());
+            }
+        }
+        untilNanos = advances ? nowNanos + patienceNanos : untilNanos;
+        return advances;
     }
 
     /** No leader has answered. Returns the next step. */

@@ -96,7 +96,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     public record Leave(Duration patience) implements Command {}
 
     /** Completes {@code last} when the handover has ended, with whether a backup may be due. */
-    public record AwaitRelief(CompletableFuture<Boolean> last) implements Command {}
+    public record AwaitRelief(CompletableFuture<Boolean> last, Runnable progress) implements Command {}
 
     /** Transfers leadership and closes everything. A last backup reports its bytes. */
     public record Stop(ActorRef<Done> replyTo, LongConsumer progress) implements Command {}
@@ -932,7 +932,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onAwaitRelief(AwaitRelief await) {
         CompletionStage<Handover.Outcome> ended =
-                Objects.requireNonNull(handover).await();
+                Objects.requireNonNull(handover).await(await.progress());
         ended.thenAccept(outcome -> await.last().complete(settings.isTransient() && outcome != Handover.Outcome.OUT));
         return this;
     }

@@ -66,8 +66,10 @@ final class Handover {
     private final Goal goal;
     private final Timing timing;
     private final Membership membership;
-    private final long untilNanos;
+    private final Duration patience;
     private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private long untilNanos;
+    private Runnable progress = () -> {};
     private boolean awaited;
     private int groups;
 
@@ -75,6 +77,7 @@ final class Handover {
     Handover(Node node, Goal goal, ActorSystem<?> system, Duration patience) {
         this.node = node;
         this.goal = goal;
+        this.patience = patience;
         timing = Timing.of(system);
         membership = Membership.get(system);
         untilNanos = timing.nowNanos() + patience.toNanos();
@@ -89,6 +92,12 @@ final class Handover {
     CompletableFuture<Outcome> await() {
         awaited = true;
         return outcome;
+    }
+
+    /** Does the same, and runs {@code extended} whenever the patience begins anew. */
+    CompletableFuture<Outcome> await(Runnable extended) {
+        progress = extended;
+        return await();
     }
 
     /** Ends the handover where it is. Returns its outcome. */
@@ -181,14 +190,7 @@ final class Handover {
                 departure.majorityLives(now);
             }
             answer = slow ? SLOW_ANSWER : status == null ? ANSWER : answer;
-            Step step = status == null
-                    ? departure.unanswered(now)
-                    : departure.next(
-                            status,
-                            GroupView.of(status, view, new AbsenceTracker(), goal, isStore),
-                            isStore ? Fleet.of(view) : new Fleet(view.self(), List.of()),
-                            paused,
-                            now);
+            Step step = status == null ? departure.unanswered(now) : next(status, view, paused, now);
             switch (step.deed()) {
                 case NOTHING -> relieved();
                 case ALONE -> alone();
@@ -200,6 +202,16 @@ final class Handover {
                     later(this::look);
                 }
             }
+        }
+
+        private Step next(GroupStatus status, MembershipView view, boolean paused, long now) {
+            GroupView group = GroupView.of(status, view, new AbsenceTracker(), goal, isStore);
+            if (goal.isTransient() && !hosts.hasBackups() && departure.extendForHeir(status.replicas(), group, now)) {
+                untilNanos = now + patience.toNanos();
+                progress.run();
+            }
+            Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
+            return departure.next(status, group, fleet, paused, now);
         }
 
         private void again(CompletionStage<Void> change) {

@@ -630,6 +630,10 @@ final class ReplicaHost {
         return replicaId != 0 && !made;
     }
 
+    boolean hasBackups() {
+        return !settings.backups().dir().isEmpty();
+    }
+
     /** Returns the replica of a group; null if none runs here. */
     @Nullable
     HostedReplica hosted(String group) {

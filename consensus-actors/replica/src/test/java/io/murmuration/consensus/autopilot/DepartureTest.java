@@ -1,0 +1,58 @@
+package io.murmuration.consensus.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.autopilot.DecommissionPlan.Deed;
+import io.murmuration.consensus.autopilot.ReplicaInfo.Tenure;
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Replicas 1 and 2 vote, 1 leaves, and 3 is a learner that is behind. */
+class DepartureTest {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final Tenure LEAVES = new Tenure(true, true, false, false);
+    private static final Tenure STAYS = new Tenure(false, true, false, false);
+
+    /** Returns the second in which replica 1 gives up; the learner is so for 100 seconds. */
+    private static int givesUpAt(Tenure otherVoter, String state, boolean active, long entriesPerSecond) {
+        GroupView group = new GroupView(
+                1,
+                List.of(
+                        new ReplicaInfo(1, "n1", "", true, true, true, 0, LEAVES),
+                        new ReplicaInfo(2, "n2", "", true, true, true, 0, otherVoter),
+                        new ReplicaInfo(3, "n3", "", false, true, false, 0, STAYS)),
+                0,
+                3);
+        Departure departure = new Departure(1, true, 0, 24 * SECOND);
+        for (int second = 0; second < 1_000; second++) {
+            ReplicaStatus learner = new ReplicaStatus(
+                    new ReplicaAddress(3, "n3", "h:3"),
+                    "learner",
+                    entriesPerSecond * second,
+                    active && second <= 100,
+                    state);
+            departure.extendForHeir(List.of(learner), group, second * SECOND);
+            departure.majorityLives(second * SECOND);
+            if (departure.unanswered(second * SECOND).deed() == Deed.NOTHING) {
+                return second;
+            }
+        }
+        return -1;
+    }
+
+    @Test
+    void theLastVotersWaitForAsLongAsTheirHeirGetsTheState() {
+        assertThat(givesUpAt(LEAVES, "snapshot", true, 0)).isEqualTo(126);
+        assertThat(givesUpAt(LEAVES, "replicate", true, 10)).isEqualTo(126);
+    }
+
+    @Test
+    void theyDoNotWaitLongerForAnHeirThatStandsStillOrWhileAVoterStays() {
+        assertThat(givesUpAt(LEAVES, "probe", true, 0)).isEqualTo(26);
+        assertThat(givesUpAt(LEAVES, "snapshot", false, 0)).isEqualTo(26);
+        assertThat(givesUpAt(STAYS, "snapshot", true, 0)).isEqualTo(26);
+    }
+}
