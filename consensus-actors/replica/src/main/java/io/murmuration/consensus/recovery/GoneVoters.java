@@ -211,7 +211,16 @@ public final class GoneVoters {
         String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
         String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";
         return "the store has lost its majority: " + which + verb + " gone (" + String.join(", ", each)
-                + "). Start the voters again if they still have their directories; nothing is lost then. If they are"
-                + " gone for good, run " + COMMAND;
+                + "). Start the voters again if they still have their directories; nothing is lost then. "
+                + (gone.stream().anyMatch(this::mayRun)
+                        ? "They may still work while this node is cut off: a recovery then makes a second cluster. "
+                        : "")
+                + "If they are gone for good, run " + COMMAND;
+    }
+
+    /** Members declare a voter dead for its silence, too. */
+    private boolean mayRun(ReplicaAddress voter) {
+        String fate = fateOf(voter);
+        return fate.equals(SILENT) || (fate.equals(DIED) && !refusing.contains(voter.replica()));
     }
 }

@@ -84,7 +84,10 @@ class RecoveryRulesTest {
 
         voters.surveyed(asked, List.of(), survey(answer(1, 2, 5, true)));
 
-        assertThat(voters.text()).contains("(n2 does not answer, n3 does not answer)");
+        assertThat(voters.text()).contains("(n2 does not answer, n3 does not answer)", "this node is cut off");
+
+        voters.surveyed(asked, List.of("h:2", "h:3"), survey(answer(1, 2, 5, true)));
+        assertThat(voters.text()).contains("lost its majority").doesNotContain("cut off");
     }
 
     @Test

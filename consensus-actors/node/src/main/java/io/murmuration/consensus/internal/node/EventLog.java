@@ -16,6 +16,11 @@ final class EventLog {
     private String leader = "";
 
     private long term;
+    private long replica;
+
+    /** Whether the replica knows its group, which a new one learns with its first state. */
+    private boolean hasState;
+
     private String stoppedBecause = "";
     private String waitingFor = "";
     private long waitingSinceNanos;
@@ -40,8 +45,12 @@ final class EventLog {
                 log.error("consensus stopped on this node: reason={}", stopped.why());
             }
             stoppedBecause = stopped.why();
-        } else if (event instanceof CoordinationEvent.Joined) {
+        } else if (event instanceof CoordinationEvent.Joined joined) {
             stoppedBecause = "";
+            hasState &= joined.replicaId() == replica;
+            replica = joined.replicaId();
+        } else if (event instanceof CoordinationEvent.QuorumLost && !hasState && !leader.isEmpty()) {
+            log.info("this replica waits for the store from the leader; other nodes answer its calls meanwhile");
         } else if (event instanceof CoordinationEvent.QuorumLost lost && stoppedBecause.isEmpty()) {
             log.warn(
                     "no quorum, this node can write nothing: silence={} advice=\"a majority of the voters must run"
@@ -50,6 +59,7 @@ final class EventLog {
         } else if (event instanceof CoordinationEvent.QuorumRegained regained) {
             log.info("quorum regained: after={}", regained.after());
         } else if (event instanceof CoordinationEvent.MembersChanged members) {
+            hasState = true;
             log.info(
                     "replicas changed: nodes={} configuration={}",
                     members.replicas().stream()

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.consensus.CoordinationEvent;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -40,5 +41,16 @@ class EventLogTest {
                                 + " run and reach each other\"",
                         "quorum regained: after=PT9S",
                         "leader elected: node=beta term=5");
+
+        lines.list.clear();
+        log.add(new CoordinationEvent.Joined(1, 7));
+        log.add(new CoordinationEvent.QuorumLost(Duration.ofSeconds(3)));
+        log.add(new CoordinationEvent.MembersChanged(List.of(), ""));
+        log.add(new CoordinationEvent.QuorumLost(Duration.ofSeconds(3)));
+
+        assertThat(lines.list)
+                .as("only a replica that has its first state warns while it hears a leader")
+                .extracting(ILoggingEvent::getLevel)
+                .containsExactly(Level.INFO, Level.INFO, Level.WARN);
     }
 }
