@@ -133,6 +133,17 @@ class LauncherTest {
     }
 
     @Test
+    void noMethodWaitsForACompilerWhenTheArchiveIsWritten() throws Exception {
+        Path arguments = top.resolve("of-training");
+        training("echo \"$*\" >" + arguments);
+        Files.delete(top.resolve("tooling/agent/target/launcher/app/classes-17.jsa"));
+
+        errors();
+
+        assertThat(arguments).content().contains(" -Xbatch ");
+    }
+
+    @Test
     void anArchiveThatAnotherCommandHasWrittenMeanwhileStaysWhole() throws Exception {
         Path archive = top.resolve("tooling/agent/target/launcher/app/classes-17.jsa");
         training("echo classes >" + archive + "; kill -9 $$");
