@@ -155,6 +155,21 @@ public final class TransientBackups implements BackupPlace {
                 summary.head().taken()));
     }
 
+    /**
+     * Checks that a process could load a backup, which would otherwise exhaust its heap.
+     *
+     * @param mostBytes of state that the heap holds
+     * @throws IOException if the backup is larger; the message says what to do
+     */
+    public void checkFits(Best best, long mostBytes) throws IOException {
+        Path file = folder.resolve(best.name());
+        long bytes = Files.size(file);
+        if (bytes > mostBytes) {
+            throw new IOException("the backup " + file + " has " + bytes + " bytes, and the heap of this process holds "
+                    + mostBytes + " at most: start the instances with a heap as large as that of the former ones");
+        }
+    }
+
     private Backup.Summary verify(String name) throws IOException {
         try (InputStream in = stream(name)) {
             Backup.Summary summary = Backup.verify(in);

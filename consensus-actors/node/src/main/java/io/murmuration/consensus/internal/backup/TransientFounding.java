@@ -13,6 +13,7 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.RevisionContinuation;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,11 @@ public record TransientFounding(
      * @throws IOException if the backup is damaged, unreadable or of a newer release
      */
     public InitialSnapshot snapshot() throws IOException {
+        return snapshot(new ArrayList<>());
+    }
+
+    /** @param others receives the names of the groups of applications */
+    private InitialSnapshot snapshot(List<String> others) throws IOException {
         FormerStore former = new FormerStore();
         if (backup != null) {
             // The checksum is at the end, and only checked bytes are decoded.
@@ -61,6 +67,8 @@ public record TransientFounding(
             read(backup, (group, content) -> {
                 if (group.name().equals(Coordination.STORE)) {
                     former.read(group, content);
+                } else {
+                    others.add(group.name());
                 }
             });
         }
@@ -90,8 +98,9 @@ public record TransientFounding(
                 .orElseThrow(() -> new IllegalArgumentException(
                         "replica " + Long.toHexString(replica) + " is none of the founders " + founders));
         NewCluster cluster = new NewCluster(clusterId, directory::logDisk, settings);
-        cluster.takeStore(replica, snapshot());
-        if (backup != null && withGroups) {
+        List<String> others = new ArrayList<>();
+        cluster.takeStore(replica, snapshot(others));
+        if (backup != null && withGroups && !others.isEmpty()) {
             read(backup, (group, content) -> {
                 if (!group.name().equals(Coordination.STORE)) {
                     SnapshotMeta meta = new SnapshotMeta(group.index(), group.term(), Configuration.EMPTY);

@@ -47,7 +47,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
     /**
      * Dependencies of the actor.
      *
-     * @param timeToStop that the platform is assumed to give a final backup; zero if this node writes none
+     * @param timeToStop that a final backup may count on; zero if this node writes none
      * @param backup returns the state of the node's replicas
      * @param replica the actor of the store's replica, with which this one stops
      * @param events receives the result of each backup, on the actor's thread

@@ -33,12 +33,14 @@ final class TransientStorage {
 
     private final NodeDirectory directory;
     private final LogSettings log;
+    private final long mostBytes;
     private final @Nullable TransientBackups backups;
     private volatile Optional<Best> best = Optional.empty();
 
     TransientStorage(CoordinationSettings settings, String cluster, NodeDirectory directory) {
         this.directory = directory;
         log = directory.isInHeap() ? settings.log().inHeap() : settings.log();
+        mostBytes = settings.heap().ofReplica(true, directory.isInHeap()).mostBytes();
         CoordinationSettings.Backups wanted = settings.backups();
         backups = wanted.dir().isEmpty() ? null : new TransientBackups(Path.of(wanted.dir()), cluster, wanted.keep());
     }
@@ -113,6 +115,9 @@ final class TransientStorage {
         if (backups != null) {
             backups.checkWritable();
             best = backups.best();
+            if (best.isPresent()) {
+                backups.checkFits(best.get(), mostBytes);
+            }
         }
         return best.map(found -> new Origin(wallMicros, found.name(), found.isFinal()))
                 .orElse(new Origin(wallMicros, "", false));

@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
@@ -55,6 +56,17 @@ class TransientBackupsTest {
         Path file = backups.save(backup);
         backups.markFinal(file);
         return file;
+    }
+
+    @Test
+    void aBackupThatIsLargerThanTheHeapIsRefused() throws IOException {
+        long bytes = Files.size(shop(2).save(backup(7, 0)));
+        Best best = shop(2).best().orElseThrow();
+
+        shop(2).checkFits(best, bytes);
+        assertThatThrownBy(() -> shop(2).checkFits(best, bytes - 1))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll(best.name(), "heap");
     }
 
     @Test
