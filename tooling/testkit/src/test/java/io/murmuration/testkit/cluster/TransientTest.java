@@ -81,21 +81,29 @@ class TransientTest {
 
     @Test
     void theLastBackupIsWrittenEvenIfTheOtherPhasesOfTheShutdownRunOutOfTime() {
-        try (Platform platform = withBackups("expect = 1")) {
-            Instance last = platform.start(1, """
-                            akka.coordinated-shutdown.default-phase-timeout = 1 ms
-                            akka.coordinated-shutdown.phases.murmuration-workers-stop.timeout = 1 ms
-                            """).get(0);
+        try (Platform platform = withBackups("")) {
+            List<Instance> all = platform.start(3, """
+                    akka.coordinated-shutdown.phases {
+                      murmuration-workers-stop.timeout = 1 ms
+                      before-cluster-shutdown.timeout = 1 ms
+                      cluster-leave.timeout = 1 ms
+                      cluster-shutdown.timeout = 1 ms
+                      before-actor-system-terminate.timeout = 1 ms
+                    }
+                    """);
             platform.pass(A_WHILE);
             put(platform, "after the scheduled backup");
+            platform.pass(Duration.ofSeconds(1));
             // The shutdown hook holds the process for this long.
-            assertThat(CoordinatedShutdown.get(last.process.system())
+            assertThat(CoordinatedShutdown.get(all.get(2).process.system())
                             .totalTimeout()
                             .toHours())
                     .isGreaterThan(24);
 
+            // Without a majority, the steps before the backup take seconds.
+            platform.crash(all.subList(0, 2));
             platform.stop(platform.running);
-            platform.start(1);
+            platform.start(3);
 
             assertThat(read(platform)).isEqualTo("after the scheduled backup");
         }
