@@ -1,8 +1,8 @@
 package io.murmuration.consensus.entity;
 
 /**
- * How long a node that stops waits for its entities: beyond the usual time for as long as one of
- * them still runs, or its slots and messages still arrive elsewhere.
+ * How long a node that stops waits for its workers and entities: beyond the usual time for as long
+ * as one of them still runs, or its slots and messages still arrive elsewhere.
  *
  * <p>Pure and single-threaded; times are monotonic nanoseconds that may overflow.
  */
@@ -28,12 +28,12 @@ public final class StopPatience {
     /**
      * Returns how much longer to wait; zero or less if the time is over.
      *
-     * @param slotsHere whose entities have not all ended
+     * @param running workers, and slots whose entities have not all ended
      * @param slotsUnplaced that run nowhere
      * @param messages that wait on this node
      */
-    public long look(long slotsHere, long slotsUnplaced, long messages, long nowNanos) {
-        if (slotsHere > 0 || slotsUnplaced < unplaced || messages < waiting) {
+    public long look(long running, long slotsUnplaced, long messages, long nowNanos) {
+        if (running > 0 || slotsUnplaced < unplaced || messages < waiting) {
             long more = Math.min(AFTER_PROGRESS_NANOS, latestNanos - nowNanos);
             dueNanos = nowNanos + Math.max(more, dueNanos - nowNanos);
         }

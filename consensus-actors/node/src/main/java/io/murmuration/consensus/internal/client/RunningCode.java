@@ -56,15 +56,6 @@ public final class RunningCode {
             }
         }
 
-        private boolean endsThisNode() {
-            for (StackTraceElement call : thread.getStackTrace()) {
-                if (ENDING.contains(call.getClassName())) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
         @Override
         public void close() {
             synchronized (runs) {
@@ -72,6 +63,16 @@ public final class RunningCode {
             }
             ended.complete(null);
         }
+    }
+
+    /** Returns whether a thread waits for the end of this node or process. */
+    public static boolean endsThisNode(Thread thread) {
+        for (StackTraceElement call : thread.getStackTrace()) {
+            if (ENDING.contains(call.getClassName())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -180,7 +181,7 @@ public final class RunningCode {
         synchronized (runs) {
             now = new ArrayList<>(runs);
         }
-        now.removeIf(Run::endsThisNode);
+        now.removeIf(run -> endsThisNode(run.thread));
         CompletionStage<Void> all =
                 CompletableFuture.allOf(now.stream().map(run -> run.ended).toArray(CompletableFuture[]::new));
         CompletableFuture<Long> over = new CompletableFuture<>();

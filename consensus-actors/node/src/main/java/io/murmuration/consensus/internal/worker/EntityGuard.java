@@ -32,7 +32,7 @@ import scala.util.control.NonFatal;
 final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext {
 
     /** What the entities of one run of a slot share. */
-    record Run(RegionActor.Shared<?> shared, ActorRef<Object> region, Leadership leadership) {}
+    record Run(RegionActor.Shared<?> shared, ActorRef<Object> region, Leadership leadership, BusyThreads busy) {}
 
     /** An entity has taken its next message. */
     record Taken(Entity<EntityMessage, ActorRef<Object>> entity) {}
@@ -44,6 +44,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     record Expired(int slot) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityGuard.class);
+    private static final Failure INTERRUPTED =
+            new Failure(Outcome.UNKNOWN, Reason.UNAVAILABLE, "it was interrupted, because its node stops");
 
     private final Run run;
     private final Entity<EntityMessage, ActorRef<Object>> entity;
@@ -83,10 +85,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     @Override
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
+        run.busy().enter();
         try {
             return run.leadership().isValid() ? target.start(context) : expired();
         } catch (Throwable e) {
             return failed(unlessFatal(e));
+        } finally {
+            run.busy().leave();
         }
     }
 
@@ -111,14 +116,23 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                 return Behaviors.same();
             }
         }
+        run.busy().enter();
         try {
             return target.apply(context, opened);
         } catch (Throwable e) {
             Throwable thrown = unlessFatal(e);
             if (envelope != null) {
-                run.shared().drops().answer(envelope, new Failure(Outcome.UNKNOWN, Reason.MACHINE, thrown.toString()));
+                run.shared()
+                        .drops()
+                        .answer(
+                                envelope,
+                                run.busy().wasInterrupted()
+                                        ? INTERRUPTED
+                                        : new Failure(Outcome.UNKNOWN, Reason.MACHINE, thrown.toString()));
             }
             return failed(thrown);
+        } finally {
+            run.busy().leave();
         }
     }
 
@@ -133,12 +147,15 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
+        run.busy().enter();
         try {
             return signal instanceof Terminated && !run.leadership().isValid()
                     ? expired()
                     : target.apply(context, signal);
         } catch (Throwable e) {
             return failed(unlessFatal(e));
+        } finally {
+            run.busy().leave();
         }
     }
 

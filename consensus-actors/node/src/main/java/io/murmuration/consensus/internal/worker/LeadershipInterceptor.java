@@ -7,6 +7,9 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Leadership;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes messages of any class, and the ends of watched actors, to a worker only while this node
@@ -14,26 +17,35 @@ import io.murmuration.consensus.Leadership;
  */
 final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipInterceptor.class);
+
     private final Leadership leadership;
+    private final BusyThreads busy;
     private final Runnable rejected;
 
-    private LeadershipInterceptor(Leadership leadership, Runnable rejected) {
+    private LeadershipInterceptor(Leadership leadership, BusyThreads busy, Runnable rejected) {
         super(Object.class);
         this.leadership = leadership;
+        this.busy = busy;
         this.rejected = rejected;
     }
 
-    static <M> Behavior<M> around(Behavior<M> behavior, Leadership leadership, Runnable rejected) {
+    static <M> Behavior<M> around(Behavior<M> behavior, Leadership leadership, BusyThreads busy, Runnable rejected) {
         Behavior<Object> any = behavior.unsafeCast();
-        return Behaviors.intercept(() -> new LeadershipInterceptor(leadership, rejected), any)
+        return Behaviors.intercept(() -> new LeadershipInterceptor(leadership, busy, rejected), any)
                 .narrow();
+    }
+
+    @Override
+    public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
+        return run(context, () -> target.start(context));
     }
 
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (leadership.isValid()) {
-            return target.apply(context, message);
+            return run(context, () -> target.apply(context, message));
         }
         rejected.run();
         return Behaviors.same();
@@ -47,6 +59,26 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         return signal instanceof Terminated && !leadership.isValid()
                 ? Behaviors.stopped()
-                : target.apply(context, signal);
+                : run(context, () -> target.apply(context, signal));
+    }
+
+    /** Akka would pass an {@link InterruptedException} on to the thread of its dispatcher. */
+    private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
+        busy.enter();
+        try {
+            return code.get();
+        } catch (Exception e) {
+            // Scala throws undeclared checked exceptions.
+            if (!busy.wasInterrupted()) {
+                throw e;
+            }
+            LOG.warn(
+                    "worker interrupted, because this node stops: actor={}",
+                    context.asJava().getSelf().path(),
+                    e);
+            return Behaviors.stopped();
+        } finally {
+            busy.leave();
+        }
     }
 }

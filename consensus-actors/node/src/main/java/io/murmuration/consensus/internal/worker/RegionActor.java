@@ -144,7 +144,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
             slots.add(new Slot(slot));
         }
         heardNanos = timing.nowNanos();
-        plan.runs().parent(self.path(), this::leadershipOf);
+        plan.runs().add(new WorkerRuns.Parent(self, this::leadershipOf, this::haltAll));
         context.getSystem().eventStream().tell(new EventStream.Subscribe<>(Dropped.class, self.narrow()));
         timers.startTimerWithFixedDelay(Wake.TICK, TICK);
     }
@@ -252,6 +252,10 @@ final class RegionActor<M> extends AbstractBehavior<Object>
         } else {
             timers.startSingleTimer(drain, QUIET.dividedBy(10));
         }
+    }
+
+    private void haltAll() {
+        slots.stream().filter(slot -> running.containsKey(slot.number)).forEach(Slot::halt);
     }
 
     private void publish() {
@@ -404,7 +408,10 @@ final class RegionActor<M> extends AbstractBehavior<Object>
         public void start(Leadership leadership) {
             token = leadership.epoch();
             LOG.debug("slot started: entities={} slot={} token={}", type.name(), number, token);
-            running.put(number, new EntityGuard.Run(plan.shared(), self, leadership));
+            running.put(
+                    number,
+                    new EntityGuard.Run(
+                            plan.shared(), self, leadership, plan.runs().busy()));
             plan.runs().started(false);
             unreachable = "";
             region.startSlot(number, token, timing.nowNanos());

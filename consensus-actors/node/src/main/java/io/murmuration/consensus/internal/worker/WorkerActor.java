@@ -85,7 +85,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
                 plan.candidate().withValue(Bytes.of(place)),
                 this,
                 new LeaderElector.Owner(context.getSelf(), timers));
-        plan.runs().parent(context.getSelf().path(), child -> led);
+        plan.runs().add(new WorkerRuns.Parent(context.getSelf(), child -> led, this::halt));
     }
 
     @Override
@@ -175,7 +175,8 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
             Behavior<M> behavior = plan.behavior().apply(leadership.epoch());
             ActorRef<M> child = getContext()
                     .spawn(
-                            LeadershipInterceptor.around(behavior, leadership, () -> self.tell(new Rejected())),
+                            LeadershipInterceptor.around(
+                                    behavior, leadership, plan.runs().busy(), () -> self.tell(new Rejected())),
                             "run-" + run);
             getContext().watchWith(child, new RunEnded(run));
             workerMailbox.running(child);

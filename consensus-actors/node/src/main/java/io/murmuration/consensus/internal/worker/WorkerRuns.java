@@ -1,10 +1,16 @@
 package io.murmuration.consensus.internal.worker;
 
 import akka.actor.ActorPath;
+import akka.actor.typed.ActorRef;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Leadership;
-import java.util.HashMap;
+import io.murmuration.consensus.internal.election.LeaderElector.RunInActor;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerRuns {
 
+    /**
+     * An actor whose children are runs or entities.
+     *
+     * @param leaderships of each child, by its name
+     * @param halt stops each child after the message that it is handling; only the actor calls it
+     */
+    record Parent(ActorRef<Object> actor, Function<String, @Nullable Leadership> leaderships, Runnable halt) {}
+
     private final String worker;
-    private final Map<ActorPath, Function<String, @Nullable Leadership>> parents = new HashMap<>();
+    private final Map<ActorPath, Parent> parents = new LinkedHashMap<>();
+    private final BusyThreads busy = new BusyThreads();
     private int running;
     private long restarts;
 
@@ -29,19 +44,42 @@ final class WorkerRuns {
         restarts += again ? 1 : 0;
     }
 
-    /**
-     * Adds an actor whose children are runs or entities, with the leadership of each by its name.
-     */
-    synchronized void parent(ActorPath path, Function<String, @Nullable Leadership> leaderships) {
-        parents.put(path, leaderships);
+    synchronized void add(Parent parent) {
+        parents.put(parent.actor().path(), parent);
+    }
+
+    BusyThreads busy() {
+        return busy;
+    }
+
+    /** Stops all runs, and interrupts those that are in a message. They handle no further one. */
+    void interrupt() {
+        List<CompletableFuture<Void>> halts = new ArrayList<>();
+        synchronized (this) {
+            for (Parent parent : parents.values()) {
+                CompletableFuture<Void> halted = new CompletableFuture<>();
+                halts.add(halted);
+                parent.actor().tell(new RunInActor(() -> {
+                    parent.halt().run();
+                    halted.complete(null);
+                }));
+            }
+        }
+        CompletionStage<Void> all = CompletableFuture.allOf(halts.toArray(CompletableFuture<?>[]::new));
+        all.thenRun(busy::interrupt);
+    }
+
+    /** Returns for how many runs a node that stops has to wait. */
+    long awaited() {
+        return Math.max(0, stats().running() - busy.endingThisNode());
     }
 
     /** Returns the leadership of the run that is this actor, or is above it; null if none is. */
     synchronized @Nullable Leadership leadershipAbove(ActorPath actor) {
         for (ActorPath path = actor; !path.equals(path.root()); path = path.parent()) {
-            var leaderships = parents.get(path.parent());
-            if (leaderships != null) {
-                return leaderships.apply(path.name());
+            Parent parent = parents.get(path.parent());
+            if (parent != null) {
+                return parent.leaderships().apply(path.name());
             }
         }
         return null;

@@ -33,7 +33,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -355,23 +354,28 @@ public final class Workers {
      * its session.
      */
     public <T> Behavior<T> guard(ActorPath child, Behavior<T> behavior) {
-        List<WorkerRuns> all;
-        synchronized (this) {
-            all = List.copyOf(runs);
-        }
-        Leadership leadership = all.stream()
-                .map(each -> each.leadershipAbove(child))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "only an actor below a worker or an entity can be guarded, not " + child));
         AtomicBoolean logged = new AtomicBoolean();
         Runnable rejected = () -> {
             if (!logged.getAndSet(true)) {
                 LOG.warn("messages dropped: actor={} reason=the session of its worker may have expired", child);
             }
         };
-        return LeadershipInterceptor.around(behavior, leadership, rejected);
+        for (WorkerRuns each : allRuns()) {
+            Leadership leadership = each.leadershipAbove(child);
+            if (leadership != null) {
+                return LeadershipInterceptor.around(behavior, leadership, each.busy(), rejected);
+            }
+        }
+        throw new IllegalStateException("only an actor below a worker or an entity can be guarded, not " + child);
+    }
+
+    private synchronized List<WorkerRuns> allRuns() {
+        return List.copyOf(runs);
+    }
+
+    /** Returns how many workers and slots run here. */
+    private long awaitedRuns() {
+        return allRuns().stream().mapToLong(WorkerRuns::awaited).sum();
     }
 
     private ActorRef<Object> proxy(Behavior<Object> behavior) {
@@ -474,8 +478,8 @@ public final class Workers {
      * workers, then ends their session.
      *
      * @param limits how long to wait for the code
-     * @param leaving how long to wait for workers, and until others may lead. Entities that
-     *     make progress get as long as undisturbed code
+     * @param leaving how long to wait until others may lead. Actors that still run, and entities
+     *     that make progress, have the same limits as the code
      */
     public CompletionStage<Done> stop(Limits limits, Duration leaving) {
         CompletableFuture<Done> end = new CompletableFuture<>();
@@ -490,11 +494,14 @@ public final class Workers {
             entries = new ArrayList<>(open);
         }
         long latestNanos =
-                timing().nowNanos() + Timing.bounded(limits.undisturbed()).toNanos();
+                timing().nowNanos() + Timing.bounded(limits.patience()).toNanos();
         List<CompletionStage<Void>> ending = new ArrayList<>(code.stop());
         entries.forEach(each -> ending.add(each.leaving().finish()));
         CompletableFuture<?>[] ends =
                 ending.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new);
+        Runnable cancel = timing().after(limits.undisturbed(), () -> allRuns().forEach(WorkerRuns::interrupt));
+        CompletionStage<Void> ended = CompletableFuture.allOf(ends);
+        ended.thenRun(cancel);
         code.finish(limits.undisturbed(), limits.patience(), timing(), this::leaveAll)
                 .thenCompose(running -> left(ends, running, leaving, latestNanos))
                 .whenComplete((done, failure) -> end.complete(Done.getInstance()));
@@ -528,6 +535,12 @@ public final class Workers {
                     if (running > 0) {
                         LOG.warn("code still runs though this node stops: count={}", running);
                     }
+                    allRuns().stream()
+                            .filter(each -> each.awaited() > 0)
+                            .forEach(each -> LOG.warn(
+                                    "an actor has not returned from its message, and may overlap with the next one"
+                                            + " once this node has stopped: worker={}",
+                                    each.stats().name()));
                     if (failure == null && ends.length > 0) {
                         LOG.info("workers stopped: count={}", ends.length);
                     } else if (failure != null) {
@@ -538,17 +551,25 @@ public final class Workers {
                     }
                     return Done.getInstance();
                 })
-                // Without a majority this is not confirmed, and the session expires later.
-                .thenCompose(
-                        done -> within(ENDING, electionContext.sessions().end().toCompletableFuture()))
+                .thenCompose(done -> endSession())
                 .handle((done, failure) -> Done.getInstance());
+    }
+
+    /** Keeps the session while an actor runs: the next node would start another one beside it. */
+    private CompletionStage<Void> endSession() {
+        if (awaitedRuns() > 0) {
+            timing().after(LOOK, this::endSession);
+            return CompletableFuture.completedFuture(null);
+        }
+        // Without a majority this is not confirmed, and the session expires later.
+        return within(ENDING, electionContext.sessions().end().toCompletableFuture());
     }
 
     /** Fails {@code ending} if it is not complete when the patience is over. */
     private void await(CompletableFuture<Void> ending, StopPatience patience) {
         List<EntityStats> types = entityStats();
         long nanos = patience.look(
-                types.stream().mapToLong(EntityStats::slotsHere).sum(),
+                awaitedRuns(),
                 types.stream().mapToLong(EntityStats::slotsUnplaced).sum(),
                 types.stream().mapToLong(EntityStats::waiting).sum(),
                 timing().nowNanos());

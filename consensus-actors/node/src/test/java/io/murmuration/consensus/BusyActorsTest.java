@@ -1,0 +1,152 @@
+package io.murmuration.consensus;
+
+import static io.murmuration.consensus.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.lock.ElectionWatch;
+import io.murmuration.consensus.internal.worker.WorkerNames;
+import io.murmuration.consensus.lock.LockEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node stops while one of its workers or entities is in a message. */
+@Tag("slow")
+class BusyActorsTest {
+
+    private static TestNode other;
+
+    private TestNode node;
+    private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+    private final Semaphore mayEnd = new Semaphore(0);
+
+    @BeforeAll
+    static void start() {
+        other = TestNode.joined("other", "murmuration.consensus.expect = 1", List.of());
+        get(other.coordination.start());
+    }
+
+    @AfterAll
+    static void stop() {
+        other.close();
+    }
+
+    @BeforeEach
+    void join() {
+        node = TestNode.joined("node", """
+                murmuration.consensus { role = client, shutdown.timeout = 8 s, client.candidate-ttl = 30 s }
+                akka.actor.default-dispatcher.fork-join-executor { parallelism-min = 4, parallelism-max = 4 }
+                """, List.of(other));
+        get(node.coordination.start());
+    }
+
+    @AfterEach
+    void end() {
+        mayEnd.release(10);
+        node.close();
+    }
+
+    private String next() throws InterruptedException {
+        return String.valueOf(seen.poll(30, TimeUnit.SECONDS));
+    }
+
+    private Behavior<String> actor(String at) {
+        return Behaviors.receiveMessage(message -> {
+            seen.add(message + " at " + at);
+            try {
+                switch (message) {
+                    case "waits" -> mayEnd.acquire();
+                    case "is deaf" -> mayEnd.acquireUninterruptibly();
+                    default -> {}
+                }
+            } catch (InterruptedException e) {
+                seen.add("interrupted");
+                throw e;
+            }
+            return Behaviors.same();
+        });
+    }
+
+    private EntityRef<String> entity(TestNode at, String type) {
+        String name = at.membership.self().name();
+        return at.coordination
+                .entities(EntityType.of(type, String.class, 1, entity -> actor(name))
+                        .withStopMessage("finish", Duration.ofMinutes(1))
+                        .withDispatcher(DispatcherSelector.blocking()))
+                .entity("ann");
+    }
+
+    private ActorRef<String> worker(TestNode at, String worker) {
+        String name = at.membership.self().name();
+        return at.coordination.singleton(SingletonWorker.of(
+                worker,
+                String.class,
+                token -> Behaviors.setup(context -> {
+                    seen.add("starts at " + name);
+                    return actor(name);
+                })));
+    }
+
+    @Test
+    void anEntityIsInterruptedBeforeItsNextLifeWhichGetsItsOtherMessages() throws InterruptedException {
+        EntityRef<String> entity = entity(node, "waiting");
+        CompletionStage<String> reply = entity.ask(replyTo -> "waits", Duration.ofMinutes(1));
+        assertThat(next()).isEqualTo("waits at node");
+        entity.tell("the next one");
+        entity(other, "waiting");
+
+        node.leave();
+
+        assertThat(List.of(next(), next())).containsExactly("interrupted", "the next one at other");
+        assertThatThrownBy(() -> get(reply)).cause().isInstanceOfSatisfying(CoordinationException.class, failure -> {
+            assertThat(failure.reason()).isEqualTo(Reason.UNAVAILABLE);
+            assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+        });
+    }
+
+    @Test
+    void aWorkerIsInterruptedBeforeTheNextOneStarts() throws InterruptedException {
+        worker(node, "billing").tell("waits");
+        assertThat(List.of(next(), next())).containsExactly("starts at node", "waits at node");
+        worker(other, "billing");
+
+        node.leave();
+
+        assertThat(List.of(next(), next())).containsExactly("interrupted", "starts at other");
+    }
+
+    @Test
+    void anEntityThatIgnoresTheInterruptKeepsItsSlotWhileItsNodeLives() throws InterruptedException {
+        entity(node, "deaf").tell("is deaf");
+        assertThat(next()).isEqualTo("is deaf at node");
+        EntityRef<String> fromOther = entity(other, "deaf");
+
+        get(node.coordination.stopWorkers(Duration.ofMillis(400)));
+
+        assertThat(get(ElectionWatch.once(other.coordination.kv(), Election.prefix(WorkerNames.slots("deaf") + 0))))
+                .filteredOn(LockEntry::isHeld)
+                .extracting(LockEntry::node)
+                .containsExactly("node");
+        fromOther.tell("the next one");
+        mayEnd.release();
+        assertThat(next()).isEqualTo("the next one at other");
+    }
+}
