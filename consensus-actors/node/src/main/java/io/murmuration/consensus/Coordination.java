@@ -289,7 +289,7 @@ public final class Coordination implements Extension {
         // The rest is for workers that stop, and for the next leaders.
         Workers.Limits limits = new Workers.Limits(undisturbed, undisturbed.plus(all.dividedBy(10)));
         leave();
-        return workers.stop(limits, LEAVING.plus(workers.entityStopDeadline()))
+        return workers.stop(limits, LEAVING)
                 .thenCompose(done -> workers.close(limits))
                 .thenCompose(done -> {
                     CompletableFuture<Boolean> last = new CompletableFuture<>();

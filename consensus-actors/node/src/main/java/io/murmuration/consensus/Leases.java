@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
@@ -23,7 +24,8 @@ public final class Leases {
 
     private final GroupClient groupClient;
 
-    Leases(GroupClient groupClient) {
+    @InternalApi
+    public Leases(GroupClient groupClient) {
         this.groupClient = groupClient;
     }
 

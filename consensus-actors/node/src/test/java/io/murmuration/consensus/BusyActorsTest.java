@@ -14,6 +14,7 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.internal.lock.ElectionWatch;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.lock.LockEntry;
+import io.murmuration.consensus.worker.WorkerLocation;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -113,7 +114,7 @@ class BusyActorsTest {
         entity.tell("the next one");
         entity(other, "waiting");
 
-        node.leave();
+        get(node.coordination.stopWorkers(Duration.ofMillis(400)));
 
         assertThat(List.of(next(), next())).containsExactly("interrupted", "the next one at other");
         assertThatThrownBy(() -> get(reply)).cause().isInstanceOfSatisfying(CoordinationException.class, failure -> {
@@ -141,12 +142,36 @@ class BusyActorsTest {
 
         get(node.coordination.stopWorkers(Duration.ofMillis(400)));
 
-        assertThat(get(ElectionWatch.once(other.coordination.kv(), Election.prefix(WorkerNames.slots("deaf") + 0))))
-                .filteredOn(LockEntry::isHeld)
-                .extracting(LockEntry::node)
-                .containsExactly("node");
+        assertThat(holder(WorkerNames.slots("deaf") + 0).node()).isEqualTo("node");
         fromOther.tell("the next one");
         mayEnd.release();
         assertThat(next()).isEqualTo("the next one at other");
+    }
+
+    @Test
+    void theSuccessorsOfActorsThatOutliveTheirNodeWaitForALease() throws InterruptedException {
+        entity(node, "outliving").tell("is deaf");
+        assertThat(next()).isEqualTo("is deaf at node");
+        worker(node, "stubborn").tell("is deaf");
+        assertThat(List.of(next(), next())).containsExactly("starts at node", "is deaf at node");
+        EntityRef<String> fromOther = entity(other, "outliving");
+        worker(other, "stubborn");
+
+        node.leave();
+
+        LockEntry slot = holder(WorkerNames.slots("outliving") + 0);
+        assertThat(List.of(slot, holder(WorkerNames.singleton("stubborn"))))
+                .extracting(LockEntry::priority)
+                .containsOnly(WorkerLocation.STAND_IN);
+        fromOther.tell("the next one");
+        get(other.coordination.leases().revoke(slot.session()));
+        assertThat(List.of(next(), next())).containsExactlyInAnyOrder("starts at other", "the next one at other");
+    }
+
+    private static LockEntry holder(String election) {
+        return get(ElectionWatch.once(other.coordination.kv(), Election.prefix(election))).stream()
+                .filter(LockEntry::isHeld)
+                .findAny()
+                .orElseThrow();
     }
 }

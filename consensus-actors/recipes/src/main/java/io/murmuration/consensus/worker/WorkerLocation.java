@@ -23,6 +23,9 @@ public final class WorkerLocation {
         void nowhere(long token);
     }
 
+    /** The priority of a candidate that runs nothing, and only keeps the others waiting. */
+    public static final int STAND_IN = 255;
+
     private final String node;
     private final Listener listener;
     private long reported;
@@ -42,7 +45,9 @@ public final class WorkerLocation {
                 held = true;
                 if (entry.token() > reported) {
                     reported = entry.token();
-                    if (entry.node().equals(node)) {
+                    if (entry.priority() == STAND_IN) {
+                        listener.nowhere(reported);
+                    } else if (entry.node().equals(node)) {
                         listener.nowhere(reported - 1);
                     } else {
                         listener.at(entry);

@@ -32,10 +32,14 @@ class WorkerLocationTest {
     }
 
     private static LockEntry entry(long ticket, long token, String node) {
+        return entry(ticket, token, node, 0);
+    }
+
+    private static LockEntry entry(long ticket, long token, String node, int priority) {
         return new LockEntry(
                 LockSpace.ELECTIONS,
                 List.of("office"),
-                0,
+                priority,
                 ticket,
                 token == 0 ? LockState.WAITING : LockState.HELD,
                 LockMode.EXCLUSIVE,
@@ -69,6 +73,15 @@ class WorkerLocationTest {
         workerLocation.look(List.of(entry(6, 8, "n1")));
 
         assertThat(told).containsExactly("at 5", "nowhere 7");
+    }
+
+    @Test
+    void aStandInIsNoLocation() {
+        workerLocation.look(List.of(entry(5, 5)));
+        workerLocation.look(List.of(entry(7, 8, "n2", WorkerLocation.STAND_IN), entry(6, 0)));
+        workerLocation.look(List.of(entry(6, 9)));
+
+        assertThat(told).containsExactly("at 5", "nowhere 8", "at 9");
     }
 
     @Test

@@ -28,7 +28,6 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Member;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,6 +51,7 @@ public final class Workers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
     private static final Duration ENDING = Duration.ofMillis(500);
+    private static final Duration STANDING_IN = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(500);
 
     /** So many slots of entities move at once. */
@@ -68,7 +68,6 @@ public final class Workers {
     private final List<WorkerRuns> runs = new ArrayList<>();
     private @Nullable UnreachableNodes unreachable;
     private @Nullable ActorRef<Object> undelivered;
-    private Duration entityStopDeadline = Duration.ZERO;
     private volatile boolean stopping;
     private @Nullable CompletableFuture<Done> stopped;
 
@@ -292,8 +291,6 @@ public final class Workers {
     }
 
     private <M> Entities<M> begin(EntityType<M> type, String description) {
-        entityStopDeadline = Collections.max(
-                List.of(entityStopDeadline, Timing.bounded(type.settings().stopDeadline())));
         undelivered();
         WorkerDescription described =
                 new WorkerDescription(electionContext, type.name(), description, this::isStopping);
@@ -442,11 +439,6 @@ public final class Workers {
         };
     }
 
-    /** Returns the longest time that the entities of a slot have to stop; zero without entities. */
-    public synchronized Duration entityStopDeadline() {
-        return entityStopDeadline;
-    }
-
     private boolean isStopping() {
         return stopping;
     }
@@ -512,7 +504,27 @@ public final class Workers {
     public CompletionStage<Done> close(Limits limits) {
         code.close();
         return code.finish(limits.undisturbed(), limits.patience(), timing(), () -> {})
-                .thenApply(running -> Done.getInstance());
+                .thenCompose(running -> holdBack());
+    }
+
+    /** Holds back the successors of actors that still run, as this node's sessions end now. */
+    private CompletionStage<Done> holdBack() {
+        List<String> stuck = allRuns().stream()
+                .filter(each -> each.awaited() > 0)
+                .map(each -> each.stats().name())
+                .toList();
+        if (stuck.isEmpty()) {
+            return CompletableFuture.completedFuture(Done.getInstance());
+        }
+        return within(STANDING_IN, new StandIns(electionContext).add(stuck).toCompletableFuture())
+                .handle((done, failure) -> {
+                    LOG.warn(
+                            "actors are still in a message, and overlap with their successors unless this"
+                                    + " process ends first: workers={} successors={}",
+                            stuck,
+                            failure == null ? "in " + StandIns.TIME.toSeconds() + " s" : "at once (" + failure + ")");
+                    return Done.getInstance();
+                });
     }
 
     private Timing timing() {
@@ -535,12 +547,6 @@ public final class Workers {
                     if (running > 0) {
                         LOG.warn("code still runs though this node stops: count={}", running);
                     }
-                    allRuns().stream()
-                            .filter(each -> each.awaited() > 0)
-                            .forEach(each -> LOG.warn(
-                                    "an actor has not returned from its message, and may overlap with the next one"
-                                            + " once this node has stopped: worker={}",
-                                    each.stats().name()));
                     if (failure == null && ends.length > 0) {
                         LOG.info("workers stopped: count={}", ends.length);
                     } else if (failure != null) {
