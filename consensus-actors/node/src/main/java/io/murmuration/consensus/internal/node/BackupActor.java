@@ -12,6 +12,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.internal.backup.BackupPlace;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.raft.Role;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             Duration timeToStop,
             BackupPlace folder,
             Supplier<CompletionStage<Backup>> backup,
-            LongSupplier nanoTime,
+            Timing timing,
             ActorRef<RaftActor.Command> replica,
             Consumer<CoordinationEvent.BackedUp> events) {}
 
@@ -109,9 +109,9 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         }
         if (!scheduled) {
             scheduled = true;
-            dueNanos = parts.nanoTime().getAsLong() + untilFirst().toNanos();
+            dueNanos = parts.timing().nowNanos() + untilFirst().toNanos();
         }
-        if (parts.nanoTime().getAsLong() - dueNanos >= 0) {
+        if (parts.timing().nowNanos() - dueNanos >= 0) {
             busy = true;
             getContext().pipeToSelf(parts.backup().get(), Collected::new);
         }
@@ -143,17 +143,28 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         if (backup == null) {
             return failed(String.valueOf(collected.failure()));
         }
+        Runnable callOff = parts.timing().after(RETRY, BackupActor::warnOfUnfinished);
         try {
-            long beganNanos = parts.nanoTime().getAsLong();
+            long beganNanos = parts.timing().nowNanos();
             String file = parts.folder().save(backup).toString();
-            warnIfSlow(Duration.ofNanos(parts.nanoTime().getAsLong() - beganNanos));
+            warnIfSlow(Duration.ofNanos(parts.timing().nowNanos() - beganNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
-            dueNanos = parts.nanoTime().getAsLong() + parts.every().toNanos();
+            dueNanos = parts.timing().nowNanos() + parts.every().toNanos();
             parts.events().accept(new CoordinationEvent.BackedUp(file, ""));
         } catch (IOException e) {
             return failed(FileErrors.text(e));
+        } finally {
+            callOff.run();
         }
         return this;
+    }
+
+    /** A folder that hangs blocks this actor, and reports no error. */
+    private static void warnOfUnfinished() {
+        LOG.warn(
+                "a backup is not finished yet, and no other begins: after={} advice=\"check that the backup folder"
+                        + " answers\"",
+                RETRY);
     }
 
     /** The final backup shares the time to stop with the handover, and the store may still grow. */
@@ -170,7 +181,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
 
     private Behavior<Command> failed(String why) {
         Duration wait = parts.every().compareTo(RETRY) < 0 ? parts.every() : RETRY;
-        dueNanos = parts.nanoTime().getAsLong() + wait.toNanos();
+        dueNanos = parts.timing().nowNanos() + wait.toNanos();
         LOG.error("backup failed: next-try-in={} reason={}", wait, why);
         parts.events().accept(new CoordinationEvent.BackedUp("", why));
         return this;

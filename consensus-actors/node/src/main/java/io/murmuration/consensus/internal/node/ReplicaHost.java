@@ -242,7 +242,7 @@ final class ReplicaHost {
                                 wanted.keep())
                         : new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
                 () -> BackupCollector.ask(new Kv(storeCalls()), self::tell, timing),
-                timing::nowNanos,
+                timing,
                 store,
                 event -> self.tell(new ReplicaHostCommand.SavedBackup(event)));
         backups = context.spawnAnonymous(BackupActor.create(parts), Aside.WORK);

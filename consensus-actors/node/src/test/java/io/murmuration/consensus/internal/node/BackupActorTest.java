@@ -12,11 +12,13 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.backup.BackupPlace;
+import io.murmuration.consensus.internal.client.Timing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -31,8 +33,32 @@ class BackupActorTest {
         assertThat(warnings(16, 0)).isEmpty();
     }
 
+    @Test
+    void aBackupThatHangsIsAWarningBeforeItEnds() {
+        assertThat(warnings(61, 0)).singleElement().asString().contains("not finished yet");
+        assertThat(warnings(59, 0)).isEmpty();
+    }
+
     private static List<String> warnings(int takesSeconds, int stopSeconds) {
         AtomicLong now = new AtomicLong();
+        TreeMap<Long, Runnable> timers = new TreeMap<>();
+        Timing timing = new Timing() {
+            @Override
+            public long nowNanos() {
+                return now.get();
+            }
+
+            @Override
+            public Runnable after(Duration delay, Runnable work) {
+                timers.put(now.get() + delay.toNanos(), work);
+                return timers::clear;
+            }
+
+            @Override
+            public Runnable again(Duration most, Runnable work) {
+                return after(most, work);
+            }
+        };
         BackupPlace slow = new BackupPlace() {
             @Override
             public Optional<Instant> newest() {
@@ -42,6 +68,7 @@ class BackupActorTest {
             @Override
             public Path save(Backup backup) {
                 now.addAndGet(Duration.ofSeconds(takesSeconds).toNanos());
+                timers.headMap(now.get()).values().forEach(Runnable::run);
                 return Path.of("shop.backup");
             }
         };
@@ -50,7 +77,7 @@ class BackupActorTest {
                 Duration.ofSeconds(stopSeconds),
                 slow,
                 CompletableFuture::new,
-                now::get,
+                timing,
                 TestInbox.<RaftActor.Command>create().getRef(),
                 event -> {});
         Backup backup = new Backup(
@@ -68,6 +95,7 @@ class BackupActorTest {
             logger.detachAppender(lines);
             logger.setLevel(before);
         }
+        assertThat(timers).isEmpty();
         return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }
