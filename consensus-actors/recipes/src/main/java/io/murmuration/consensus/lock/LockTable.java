@@ -308,7 +308,8 @@ public final class LockTable {
         advance(touched, at);
     }
 
-    private void close(Bytes queue, long until, Applied at) {
+    /** Lets a queue grant nothing before this log time. */
+    public void close(Bytes queue, long until, Applied at) {
         LockQueue found = queues.get(queue);
         long before = found == null ? 0 : found.closedUntil();
         if (until > before) {

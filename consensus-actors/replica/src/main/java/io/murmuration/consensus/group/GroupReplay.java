@@ -17,6 +17,7 @@ import io.murmuration.consensus.raft.LogStore;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
@@ -136,6 +137,11 @@ public final class GroupReplay {
     /** Returns the open sessions. */
     public long[] sessions() {
         return state.sessions().ids();
+    }
+
+    /** Returns those of them that are leases. */
+    public long[] leases() {
+        return Arrays.stream(sessions()).filter(state.sessions()::isLease).toArray();
     }
 
     /** Returns the TTL of an open session. */

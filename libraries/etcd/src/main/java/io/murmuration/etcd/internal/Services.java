@@ -58,7 +58,7 @@ public final class Services {
         new AuthService(system, gatekeeper, headers).addTo(methods);
 
         // Lease, Cluster, Maintenance, pages
-        new LeaseService(headers).addTo(methods);
+        new LeaseService(headers, coordination.kv()).addTo(methods);
         new ClusterService(system, node, headers).addTo(methods);
         new MaintenanceService(system, node, headers).addTo(methods);
         new Health(coordination, node).addTo(methods);

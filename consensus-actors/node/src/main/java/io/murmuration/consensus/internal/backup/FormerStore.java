@@ -8,6 +8,7 @@ import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
+import io.murmuration.consensus.store.FormerLeases;
 import io.murmuration.consensus.store.RevisionContinuation;
 import io.murmuration.consensus.store.Store;
 import java.util.List;
@@ -44,6 +45,7 @@ final class FormerStore {
 
     static Continued continued(
             GroupReplay replay, Store store, long term, List<ReplicaAddress> voters, RevisionContinuation succession) {
+        FormerLeases.await(store, replay.end(), replay.leases(), replay::ttlNanos);
         Store.Anew anew = store.beginAnew(replay.end(), replay.sessions(), replay::ttlNanos, succession);
         long[] ids = voters.stream().mapToLong(ReplicaAddress::replica).toArray();
         SnapshotMeta start = new SnapshotMeta(Math.max(1, replay.end().index()), term, Configuration.of(ids));

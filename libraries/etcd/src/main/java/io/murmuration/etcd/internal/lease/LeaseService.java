@@ -5,9 +5,12 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Leases;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Response.SessionState;
 import io.murmuration.consensus.session.SessionTable;
+import io.murmuration.consensus.store.FormerLeases;
 import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
@@ -44,8 +47,11 @@ public final class LeaseService {
     private static final Bytes RESERVED = Bytes.of("/_");
 
     private final Headers headers;
+    private final Kv own;
 
-    public LeaseService(Headers headers) {
+    /** @param own with the rights of the node */
+    public LeaseService(Headers headers, Kv own) {
+        this.own = own;
         this.headers = headers;
     }
 
@@ -79,18 +85,23 @@ public final class LeaseService {
             throw EtcdException.server(Code.OUT_OF_RANGE, "too large lease TTL");
         }
         long ttl = Math.max(MIN_TTL_SECONDS, request.getTTL());
-        return call.coordination()
-                .leases()
-                .create(request.getID(), Duration.ofSeconds(ttl))
-                .thenApply(id ->
-                        id.orElseThrow(() -> EtcdException.server(Code.FAILED_PRECONDITION, "lease already exists")))
-                .thenCombine(
-                        headers.current(),
-                        (id, header) -> LeaseGrantResponse.newBuilder()
-                                .setHeader(header)
-                                .setID(id)
-                                .setTTL(ttl)
-                                .build());
+        return own.find(Op.Range.of(FormerLeases.KEY), ReadMode.LINEARIZABLE).thenCompose(wait -> {
+            if (wait.first().isPresent()) {
+                throw new EtcdException(
+                        Code.UNAVAILABLE,
+                        "murmuration: the cluster was restored or recovered, and grants no lease until the former"
+                                + " ones would have expired: try again, for a minute at most");
+            }
+            return call.coordination()
+                    .leases()
+                    .create(request.getID(), Duration.ofSeconds(ttl))
+                    .thenApply(id -> LeaseGrantResponse.newBuilder()
+                            .setHeader(headers.of(wait.revision()))
+                            .setID(id.orElseThrow(
+                                    () -> EtcdException.server(Code.FAILED_PRECONDITION, "lease already exists")))
+                            .setTTL(ttl)
+                            .build());
+        });
     }
 
     private CompletionStage<LeaseRevokeResponse> revoke(EtcdCall call, LeaseRevokeRequest request) {

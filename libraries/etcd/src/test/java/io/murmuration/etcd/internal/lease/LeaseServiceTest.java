@@ -3,6 +3,7 @@ package io.murmuration.etcd.internal.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
@@ -21,6 +22,7 @@ import io.murmuration.etcd.internal.proto.LeaseTimeToLiveRequest;
 import io.murmuration.etcd.internal.proto.LeaseTimeToLiveResponse;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
+import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +82,33 @@ class LeaseServiceTest {
         stream.endRequests();
         assertThat(cluster.await(stream.ended)).isNull();
         return stream.responses;
+    }
+
+    @Test
+    void aRecoveredClusterGrantsNoLeaseWhileAClientOfALostNodeReliesOnItsLock() {
+        try (Cluster lost = Cluster.start(ClusterSettings.of(3))) {
+            Node left = lost.follower();
+            MemoryPort at = new MemoryPort(lost, left);
+            Message ask = at.parse(LEASE + "Grant", "TTL: 5");
+            for (int ttl : List.of(20, 3_600)) {
+                at.call(LEASE + "Grant", at.parse(LEASE + "Grant", "ID: " + ttl + " TTL: " + ttl));
+                at.call("etcdserverpb.KV/Put", at.parse("etcdserverpb.KV/Put", "key: 'k" + ttl + "' lease: " + ttl));
+            }
+            at.call(LEASE + "Grant", at.parse(LEASE + "Grant", "TTL: 60"));
+            lost.time().advance(Duration.ofSeconds(1));
+            IntStream.rangeClosed(1, 3)
+                    .mapToObj(lost::node)
+                    .filter(node -> !node.equals(left))
+                    .forEach(lost.faults()::crash);
+            lost.time().advance(Duration.ofSeconds(4));
+            var unused = left.coordination().recovery().recover();
+            lost.time().advance(Duration.ofSeconds(19));
+
+            assertThatThrownBy(() -> at.call(LEASE + "Grant", ask)).hasMessageContaining("restored or recovered");
+            lost.time().advance(Duration.ofSeconds(10));
+            assertThat(at.<LeaseGrantResponse>call(LEASE + "Grant", ask).getTTL())
+                    .isEqualTo(5);
+        }
     }
 
     @Test
