@@ -35,6 +35,9 @@ public final class ZnodeTable {
     private static final AccessList READ_ONLY =
             new AccessList(List.of(new AccessList.Entry(AccessList.READ, Identity.ANYONE)));
 
+    /** The longest time-out that a port gives by default. */
+    private static final long UNKNOWN_SESSION_NANOS = 40_000_000_000L;
+
     private final KeyStore keys;
     private final ZnodeListener listener;
     private final EmptyContainers containers;
@@ -58,10 +61,16 @@ public final class ZnodeTable {
      * Closes the tree for the longest time-out of its sessions, before a recovery ends them. A
      * client whose node has vanished relies on its locks for so long. These may be newer than this
      * state, so keeping its ephemeral znodes would not be enough.
+     *
+     * @param complete whether this state has all sessions. Otherwise a tree that has been used also
+     *     waits for those that may have begun later
      */
-    public void closeForRecovery(Applied at, LongUnaryOperator ttlNanos) {
+    public void closeForRecovery(Applied at, LongUnaryOperator ttlNanos, boolean complete) {
         long longest =
                 sessions().stream().mapToLong(ttlNanos::applyAsLong).max().orElse(0);
+        if (!complete && keys.count(ZnodeKeys.ALL) > 0) {
+            longest = Math.max(longest, UNKNOWN_SESSION_NANOS);
+        }
         if (longest > 0) {
             opensNanos = at.logNanos() + longest;
             keys.put(ZnodeKeys.CLOSED, new Output(Long.BYTES).i8(opensNanos).toValue(), 0);

@@ -323,7 +323,7 @@ public final class Store implements StateMachine, History {
      *     its client may not know yet that the session ended. ZooKeeper's tree waits likewise
      */
     public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, RevisionContinuation succession) {
-        znodes.closeForRecovery(at, ttlNanos);
+        znodes.closeForRecovery(at, ttlNanos, succession.complete());
         locks.sessionsEnded(at, unbind(at, ended), ttlNanos);
         keys.finish();
         if (keys.revision() == 0) {

@@ -142,7 +142,8 @@ class ThreeServersTest {
 
         var recovered = left.node.coordination().recovery().recover();
         cluster.await("it waits", () -> left.server.figures().notServing().contains("former sessions"));
-        cluster.time().advance(Duration.ofSeconds(9));
+        // A session that the log of this node lacks may have the longest time-out.
+        cluster.time().advance(Duration.ofSeconds(39));
 
         assertThat(new TestClient(left).connect(0, null, 0)).isZero();
         cluster.time().advance(Duration.ofSeconds(2));

@@ -178,7 +178,8 @@ class TreeModelTest implements ZnodeListener {
         long before = store.revision();
         long[] ended = sessions.stream().mapToLong(each -> each).toArray();
         NaiveTree.Done done = without(List.copyOf(sessions));
-        RevisionContinuation continuation = new RevisionContinuation(before + 1_000, random.nextBoolean());
+        // With a complete state and no time-outs the tree is open at once.
+        RevisionContinuation continuation = new RevisionContinuation(before + 1_000, true);
         restore(store.beginAnew(at(), ended, session -> 0, continuation).content());
         become(done);
         assertThat(store.znodes().zxid()).isGreaterThan(before);
