@@ -10,6 +10,7 @@ import io.murmuration.services.health.HealthTracker;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An instance that this node has registered for itself. Its actor owns the mutable part. */
@@ -29,8 +30,11 @@ public final class OwnInstance {
      *
      * @param definition without checks; its service and id never change
      * @param details see {@link InstanceCodec.Stored}
+     * @param shorten returns details for a full store: no longer than any others of this
+     *     definition, and equally long for every health
      */
-    public record Stated(ServiceDefinition definition, Health health, String reason, Bytes details) {}
+    public record Stated(
+            ServiceDefinition definition, Health health, String reason, Bytes details, UnaryOperator<Bytes> shorten) {}
 
     final ServiceDefinition definition;
     final CompletableFuture<ServiceInstance> registered = new CompletableFuture<>();
@@ -47,6 +51,9 @@ public final class OwnInstance {
     /** Null = the registry runs its checks. */
     @Nullable
     Stated stated;
+
+    /** The size of the value that was last written under the present session; 0 = none. */
+    int storedBytes;
 
     boolean ended;
     boolean spread;
@@ -96,6 +103,17 @@ public final class OwnInstance {
     /** Returns the value of its key. */
     Bytes encode(ServiceInstance shown) {
         return InstanceCodec.encode(shown, stated == null ? Bytes.EMPTY : stated.details());
+    }
+
+    /** Returns a value without reason that needs no more room than the stored one; null if none. */
+    @Nullable
+    Bytes brief() {
+        if (instance == null || storedBytes == 0) {
+            return null;
+        }
+        Bytes details = stated == null ? Bytes.EMPTY : stated.shorten().apply(stated.details());
+        Bytes value = InstanceCodec.encode(instance.with(instance.health(), ""), details);
+        return value.size() <= storedBytes ? value : null;
     }
 
     /** Returns the instance as this node writes it to the catalogue. */

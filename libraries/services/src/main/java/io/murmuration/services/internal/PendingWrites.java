@@ -2,16 +2,25 @@ package io.murmuration.services.internal;
 
 import io.murmuration.consensus.api.Bytes;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a node still has to write to the catalogue, and when. Registrations are written at once.
  * Changes of health are collected, so that a node makes few transactions however many instances
  * change. Only the newest value of a key is written.
+ *
+ * <p>A full store refuses a transaction as a whole. What needs no room then goes ahead by itself:
+ * deletions, and a <i>brief</i> value of each other key. The whole value follows when it fits.
  */
 final class PendingWrites {
 
@@ -34,6 +43,15 @@ final class PendingWrites {
     record Write(Bytes key, @Nullable Bytes value, List<Runnable> waiters) {}
 
     private final Map<Bytes, Write> pending = new LinkedHashMap<>();
+
+    /** The pending keys whose brief value is written, or on its way. */
+    private final Set<Bytes> briefed = new HashSet<>();
+
+    /** What goes ahead after a refusal. The two do not mix, as a brief value may be refused too. */
+    private final Queue<Bytes> deletions = new ArrayDeque<>();
+
+    private final Queue<Bytes> briefs = new ArrayDeque<>();
+    private boolean isAhead;
     private boolean urgent;
     private boolean sending;
     private boolean failed;
@@ -57,6 +75,7 @@ final class PendingWrites {
     void change(Bytes key, Bytes value) {
         Write before = pending.get(key);
         pending.put(key, new Write(key, value, before == null ? List.of() : before.waiters()));
+        briefed.remove(key);
     }
 
     /** Adds a registration, or for null the end of one, which does not wait. */
@@ -67,6 +86,7 @@ final class PendingWrites {
             waiters.add(waiter);
         }
         pending.put(key, new Write(key, value, waiters));
+        briefed.remove(key);
         urgent = true;
     }
 
@@ -77,8 +97,46 @@ final class PendingWrites {
         if (pending.isEmpty() || sending) {
             return Long.MAX_VALUE;
         }
-        boolean atOnce = !failed && (urgent || pending.size() >= MOST);
+        boolean atOnce = hasAhead() || (!failed && (urgent || pending.size() >= MOST));
         return atOnce ? 0 : Math.max(0, nextNanos - nowNanos);
+    }
+
+    /** Returns whether {@link #takeAhead} comes before {@link #take}. */
+    boolean hasAhead() {
+        return !deletions.isEmpty() || !briefs.isEmpty();
+    }
+
+    /**
+     * Returns the next writes that need no room; there may be none.
+     *
+     * @param brief returns a value that is no larger than the stored one; null if there is none
+     */
+    List<Write> takeAhead(Function<Bytes, @Nullable Bytes> brief) {
+        boolean deletes = !deletions.isEmpty();
+        Queue<Bytes> keys = deletes ? deletions : briefs;
+        List<Write> next = new ArrayList<>();
+        int bytes = 0;
+        while (!keys.isEmpty() && next.size() < MOST && bytes < BYTES) {
+            Write write = Objects.requireNonNull(pending.get(keys.remove()));
+            Bytes value = deletes || write.value() == null ? null : brief.apply(write.key());
+            if (write.value() == null) {
+                pending.remove(write.key());
+                next.add(write);
+            } else if (value != null) {
+                pending.put(write.key(), new Write(write.key(), write.value(), List.of()));
+                briefed.add(write.key());
+                next.add(new Write(write.key(), value, write.waiters()));
+                bytes += value.size();
+            }
+        }
+        sending = !next.isEmpty();
+        isAhead = true;
+        return next;
+    }
+
+    /** Returns whether the last writes that were taken went ahead of others. */
+    boolean isAhead() {
+        return isAhead;
     }
 
     /** Returns the next transaction's writes. Only one transaction is on its way. */
@@ -93,6 +151,7 @@ final class PendingWrites {
             bytes += write.value() == null ? 0 : write.value().size();
         }
         next.forEach(write -> pending.remove(write.key()));
+        isAhead = false;
         urgent &= !pending.isEmpty();
         sending = true;
         nextNanos = nowNanos + spacing.toNanos();
@@ -102,7 +161,10 @@ final class PendingWrites {
     /** The transaction was committed. */
     void written(List<Write> writes) {
         sending = false;
-        failed = false;
+        failed = isAhead;
+        if (!isAhead) {
+            writes.forEach(write -> briefed.remove(write.key()));
+        }
         writes.forEach(write -> write.waiters().forEach(Runnable::run));
     }
 
@@ -113,6 +175,11 @@ final class PendingWrites {
         sending = false;
         failed = true;
         nextNanos = nowNanos + RETRY_NANOS;
+        deletions.clear();
+        briefs.clear();
+        if (isAhead) {
+            writes.forEach(write -> briefed.remove(write.key()));
+        }
         for (Write write : writes) {
             Write newer = pending.get(write.key());
             List<Runnable> waiters = new ArrayList<>(write.waiters());
@@ -120,6 +187,16 @@ final class PendingWrites {
                 waiters.addAll(newer.waiters());
             }
             pending.put(write.key(), new Write(write.key(), newer == null ? write.value() : newer.value(), waiters));
+        }
+    }
+
+    /** The store had no room for the transaction. */
+    void refused(List<Write> writes, long nowNanos) {
+        failed(writes, nowNanos);
+        if (!isAhead) {
+            pending.values().stream()
+                    .filter(write -> !briefed.contains(write.key()))
+                    .forEach(write -> (write.value() == null ? deletions : briefs).add(write.key()));
         }
     }
 

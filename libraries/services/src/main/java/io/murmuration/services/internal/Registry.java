@@ -225,6 +225,7 @@ public final class Registry {
             byKey.put(key, own);
         }
         ServiceInstance known = instance;
+        own.storedBytes = 0;
         writes.urgent(keyOf(known), own.encode(known), () -> own.registered.complete(known));
         if (first) {
             for (int check = 0; check < own.definition.checks().size(); check++) {
@@ -391,7 +392,12 @@ public final class Registry {
     }
 
     private void write(long now, int members) {
-        sent = writes.take(now, PendingWrites.spacing(settings.writeInterval(), members));
+        sent = writes.hasAhead()
+                ? writes.takeAhead(this::brief)
+                : writes.take(now, PendingWrites.spacing(settings.writeInterval(), members));
+        if (sent.isEmpty()) {
+            return;
+        }
         List<Op> ops = new ArrayList<>();
         for (PendingWrites.Write write : sent) {
             Bytes value = write.value();
@@ -403,15 +409,32 @@ public final class Registry {
         effects.write(session, new Txn(List.of(), ops, List.of()));
     }
 
+    private @Nullable Bytes brief(Bytes key) {
+        OwnInstance own = byKey.get(key);
+        return own == null ? null : own.brief();
+    }
+
     /** The transaction was committed. */
     public void written() {
+        for (PendingWrites.Write write : sent) {
+            OwnInstance own = byKey.get(write.key());
+            if (own != null) {
+                own.storedBytes = write.value() == null ? 0 : write.value().size();
+            }
+        }
         writes.written(sent);
-        problem = "";
+        if (!writes.isAhead()) {
+            problem = "";
+        }
     }
 
     /** The transaction under this session has failed, or nobody knows. It is repeated. */
     public void notWritten(long under, CoordinationException why, long nowNanos) {
-        writes.failed(sent, nowNanos);
+        if (why.reason() == Reason.QUOTA) {
+            writes.refused(sent, nowNanos);
+        } else {
+            writes.failed(sent, nowNanos);
+        }
         problem(String.valueOf(why.getMessage()));
         if (why.reason() == Reason.UNKNOWN_SESSION) {
             lost(under);
@@ -420,9 +443,11 @@ public final class Registry {
 
     /** Tells a problem once, until it is over or another. */
     private void problem(String reason) {
-        if (!reason.equals(problem)) {
+        // That of a full store has its size, which changes.
+        String kind = reason.replaceAll("[0-9]+", "");
+        if (!kind.equals(problem)) {
             effects.problem(reason);
-            problem = reason;
+            problem = kind;
         }
     }
 

@@ -76,6 +76,30 @@ class PendingWritesTest {
     }
 
     @Test
+    void afterARefusalDeletionsAndBriefValuesGoAheadOnceAndTheWholeValuesFollow() {
+        AtomicBoolean written = new AtomicBoolean();
+        Bytes whole = Bytes.of("whole");
+        Bytes brief = Bytes.of("brief");
+        writes.urgent(bytes(1), whole, () -> written.set(true));
+        writes.urgent(bytes(2), null, null);
+        writes.refused(writes.take(0, SPACING), 0);
+
+        for (Bytes expected : new Bytes[] {null, brief}) {
+            assertThat(writes.waitNanos(0)).isZero();
+            List<PendingWrites.Write> ahead = writes.takeAhead(key -> brief);
+            assertThat(ahead).extracting(PendingWrites.Write::value).containsExactly(expected);
+            writes.written(ahead);
+        }
+        assertThat(written).isTrue();
+        assertThat(writes.waitNanos(0)).isEqualTo(SECOND);
+        writes.refused(writes.take(SECOND, SPACING), SECOND);
+        assertThat(writes.hasAhead()).isFalse();
+        assertThat(writes.take(2 * SECOND, SPACING))
+                .extracting(PendingWrites.Write::value)
+                .containsExactly(whole);
+    }
+
+    @Test
     void whatFailedIsWrittenAgainLaterUnlessItWasReplaced() {
         AtomicBoolean written = new AtomicBoolean();
         for (int i = 0; i < 200; i++) {

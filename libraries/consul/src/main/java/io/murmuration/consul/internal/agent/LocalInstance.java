@@ -71,7 +71,8 @@ final class LocalInstance {
                                 ? check.name() + " is " + CheckResult.word(health)
                                 : check.output())
                         .orElse("");
-        OwnInstance.Stated next = new OwnInstance.Stated(description.definition(), health, reason, details.encode());
+        OwnInstance.Stated next =
+                new OwnInstance.Stated(description.definition(), health, reason, details.encode(), Details.SHORTEN);
         if (next.equals(stated)) {
             return;
         } else if (registration == null) {

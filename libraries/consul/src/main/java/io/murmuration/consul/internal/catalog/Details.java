@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consul.internal.call.Json;
+import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * What Consul says about an instance, and the catalogue does not. It is stored as JSON behind the
@@ -21,6 +23,18 @@ import java.util.List;
  *     far as they were registered
  */
 public record Details(String id, String address, JsonNode more, List<CheckResult> checks) {
+    /** Leaves the outputs out of encoded details. Their length then does not depend on a health. */
+    public static final UnaryOperator<Bytes> SHORTEN = encoded -> {
+        JsonNode json = Json.read(encoded.toArray());
+        int padding = 0;
+        for (JsonNode check : json.path("Checks")) {
+            ((ObjectNode) check).remove("Output");
+            padding += CheckResult.word(Health.CRITICAL).length()
+                    - check.path("Status").asText().length();
+        }
+        return Bytes.wrap(Json.write(json)).concat(Bytes.of(" ".repeat(padding)));
+    };
+
     /** Returns the details of an instance, also of one that was not registered at Consul's port. */
     static Details of(InstanceCodec.Stored stored) {
         ServiceInstance instance = stored.instance();

@@ -85,6 +85,39 @@ class ExhaustionTest {
     }
 
     @Test
+    void failuresRecoveriesAndDeregistrationsArePublishedWhenTheReserveIsUsedUpToo() {
+        TestPort two = new TestPort(cluster, cluster.node(2));
+        for (int id = 0; id < 8; id++) {
+            one.register("{'Name':'loud','ID':'" + id + "','Checks':[" + repeated(16, "{'TTL':'1h'}") + "]}");
+        }
+        one.register("{'Name':'web','Check':{'TTL':'1h','Status':'passing'}}");
+        one.register("{'Name':'gone'}");
+        int key = 0;
+        while (one.call("PUT", "kv/f/" + key, "x".repeat(50_000)).status() == 200) {
+            key++;
+        }
+        for (int check = 0; check < 8 * 16; check++) {
+            one.put(
+                    "agent/check/warn/service:" + check / 16 + ":" + (check % 16 + 1) + "?note=" + "x".repeat(4_096),
+                    "");
+        }
+
+        for (String word : List.of("fail", "pass", "fail")) {
+            one.put("agent/check/" + word + "/service:web?note=" + "y".repeat(4_096), "");
+            pass(3);
+            assertThat(two.get("health/service/web?passing").json()).hasSize(word.equals("pass") ? 1 : 0);
+        }
+        assertThat(two.get("health/checks/web").json().at("/0/Output").asText()).isEmpty();
+        one.put("agent/service/deregister/gone", "");
+        pass(3);
+        assertThat(two.get("health/service/gone").json()).isEmpty();
+
+        one.call("DELETE", "kv/f/?recurse", "");
+        pass(3);
+        assertThat(two.get("health/checks/web").json().at("/0/Output").asText()).startsWith("yyy");
+    }
+
+    @Test
     void aFullStoreKeepsAFailedCheckAndIsEmptiedThroughThePort() {
         one.register("{'Name':'web','Check':{'TTL':'1h','Status':'passing'}}");
         int key = 0;
