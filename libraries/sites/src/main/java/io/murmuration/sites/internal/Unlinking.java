@@ -102,7 +102,7 @@ public final class Unlinking {
                                     state,
                                     candidates.isEmpty(),
                                     coordination.kv().timing().nowNanos())
-                            ? remove(coordination.kv(), state.site(), entry.modRevision())
+                            ? withdraw(coordination.kv(), state, entry.modRevision())
                             : CompletableFuture.completedStage(null));
         }
         return all;
@@ -118,6 +118,17 @@ public final class Unlinking {
             pause = SOON;
         }
         return now - since.computeIfAbsent(state.site(), first -> now) >= (wasMine ? SOON : ABANDONED).toNanos();
+    }
+
+    /** Removes a copy. It is marked as not complete first, so nobody takes a rest for all. */
+    private static CompletionStage<Void> withdraw(Kv kv, SiteState state, long revision) {
+        Bytes key = SiteKeys.state(state.site());
+        SiteState going =
+                new SiteState(state.site(), state.node(), false, state.currentMillis(), state.maxAge(), 0, 0, 0, 0, "");
+        return kv.commitSite(Txn.onlyIf(Compare.unchangedSince(key, revision), Op.put(key, going.encode())))
+                .thenCompose(done -> done.succeeded()
+                        ? remove(kv, state.site(), done.revision())
+                        : CompletableFuture.completedStage(null));
     }
 
     /** Deletes the keys, and then their state. It stops if a node takes the copy over meanwhile. */

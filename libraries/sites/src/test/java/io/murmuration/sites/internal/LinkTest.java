@@ -14,6 +14,8 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.internal.client.PagedRead;
 import io.murmuration.services.Balancer;
 import io.murmuration.services.Services;
@@ -457,8 +459,18 @@ class LinkTest {
         east.time().advance(Duration.ofMinutes(11));
         assertThat(keys(east, "/_sites/west/")).hasSize(300);
 
+        List<WatchEvent.Change> changes = new CopyOnWriteArrayList<>();
+        var unused = kv(east).watch(WatchSpec.of(KeyRange.prefix(Bytes.of("/_site"))), event -> {
+            if (event instanceof WatchEvent.Changed changed) {
+                changes.addAll(changed.changes());
+            }
+        });
+
         east.faults().restart(east.node(3));
         east.time().advance(Duration.ofSeconds(25));
         assertThat(keys(east, "/_site")).isEmpty();
+        assertThat(changes.get(0).entry().value().utf8())
+                .as("before a key goes")
+                .contains("complete=0");
     }
 }

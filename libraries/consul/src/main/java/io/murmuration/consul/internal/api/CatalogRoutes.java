@@ -119,6 +119,7 @@ public final class CatalogRoutes {
                 .thenCompose(view -> mayRead(call, view, service)
                         .thenCompose(allowed -> request.has("consistent") ? view.caughtUp(service) : PortThread.done())
                         .thenCompose(current -> view.indexes().await(subject, request))
+                        .thenCompose(due -> datacenters.siteOf(request))
                         .thenCompose(due -> {
                             Answer answer = made(request, view, subject, body);
                             // While a query waits, a right may be taken away and a service may

@@ -2,10 +2,12 @@ package io.murmuration.consul.internal.catalog;
 
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,18 +65,26 @@ public final class Datacenters implements AutoCloseable {
                         .toList());
     }
 
-    /** Returns the linked site that a request asks for; empty for this site. */
+    /**
+     * Returns the linked site that a request asks for; empty for this site. It fails unless the
+     * copy is complete, as clients would take what it lacks for deleted. Ask again after a wait.
+     */
     public CompletionStage<String> siteOf(Request request) {
         String site = request.text("dc");
         if (site.isEmpty() || site.equals(name)) {
             return CompletableFuture.completedStage("");
         }
         return links.ready().thenApply(read -> {
-            if (!isLinked(site)) {
+            KeyValue state = links.get(SiteKeys.state(site));
+            if (state == null) {
                 throw new Refusal(
                         500,
                         "No path to datacenter: " + Refusal.quoted(site) + " is neither this site, " + name
                                 + ", nor linked to it");
+            } else if (!SiteState.decode(state).complete()) {
+                throw new Refusal(
+                        500,
+                        "No path to datacenter: the copy of " + site + " is not complete: see `murmuration sites`");
             }
             return site;
         });

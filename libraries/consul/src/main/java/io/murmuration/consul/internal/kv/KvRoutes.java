@@ -55,6 +55,7 @@ public final class KvRoutes {
             Selection selection = new Selection(site.isEmpty() ? Bytes.EMPTY : SiteKeys.copies(site), key, isPrefix);
             return sender.mayRead(selection.ranges())
                     .thenCompose(allowed -> queries.query(selection, request))
+                    .thenCompose(result -> datacenters.siteOf(request).thenApply(same -> result))
                     // The right may have been taken away while the query waited.
                     .thenCompose(result -> (request.index() == 0
                                     ? PortThread.done()
