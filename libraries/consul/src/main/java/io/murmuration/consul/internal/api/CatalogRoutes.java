@@ -140,7 +140,7 @@ public final class CatalogRoutes {
                 || !last.selection.equals(selection)) {
             last = new Made(view, index, request.path(), selection, body.apply(view));
         }
-        return Answer.json(last.body).at(index);
+        return datacenters.withAge(request, Answer.json(last.body).at(index));
     }
 
     /** Names that differ only in their case are one service here, and several for the rights. */

@@ -77,7 +77,7 @@ public final class StatusRoutes {
 
     /** Adds the headers by which clients judge an answer with an index. */
     Answer withContact(Answer answer) {
-        if (!answer.headers().containsKey("X-Consul-Index")) {
+        if (!answer.headers().containsKey("X-Consul-Index") || answer.headers().containsKey("X-Consul-KnownLeader")) {
             return answer;
         }
         long silence = thread.nowNanos() - freshNanos;

@@ -3,6 +3,7 @@ package io.murmuration.consul.internal.catalog;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** This site, and the sites that it has copies of. For the port's thread. */
@@ -25,11 +27,13 @@ public final class Datacenters implements AutoCloseable {
     private final String name;
     private final CatalogView own;
     private final RangeCopy links;
+    private final LongSupplier wallMillis;
 
     /** The views of the linked sites that clients have asked for. */
     private final Map<String, CatalogView> linked = new HashMap<>();
 
-    public Datacenters(Kv kv, PortThread thread, String name, CatalogView own) {
+    public Datacenters(Kv kv, PortThread thread, String name, CatalogView own, LongSupplier wallMillis) {
+        this.wallMillis = wallMillis;
         this.kv = kv;
         this.thread = thread;
         this.name = name;
@@ -88,6 +92,20 @@ public final class Datacenters implements AutoCloseable {
             }
             return site;
         });
+    }
+
+    /** Adds the headers that tell a client if its answer is from a copy beyond its maximum age. */
+    public Answer withAge(Request request, Answer answer) {
+        String site = request.text("dc");
+        KeyValue entry = site.isEmpty() || site.equals(name) ? null : links.get(SiteKeys.state(site));
+        SiteState state = entry == null ? null : SiteState.decode(entry);
+        long now = wallMillis.getAsLong();
+        return state == null || state.isFresh(now)
+                ? answer
+                : answer.with("X-Consul-KnownLeader", "false")
+                        .with(
+                                "X-Consul-LastContact",
+                                Long.toString(state.age(now).toMillis()));
     }
 
     /** Returns the complete view of the site that a request asks for. */

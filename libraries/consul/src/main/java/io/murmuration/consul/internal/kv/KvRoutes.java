@@ -60,8 +60,8 @@ public final class KvRoutes {
                     .thenCompose(result -> (request.index() == 0
                                     ? PortThread.done()
                                     : sender.mayRead(selection.ranges()))
-                            .thenApply(
-                                    allowed -> answer(request, result.found()).at(result.index())));
+                            .thenApply(allowed -> datacenters.withAge(
+                                    request, answer(request, result.found()).at(result.index()))));
         });
     }
 

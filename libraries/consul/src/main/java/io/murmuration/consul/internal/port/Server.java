@@ -93,10 +93,10 @@ final class Server {
         LiveKeys keys = SecuritySettings.from(system.settings().config()).keys();
         members = services.members();
         view = new CatalogView(kv, thread, settings.datacenter(), members);
-        datacenters = new Datacenters(kv, thread, settings.datacenter(), view);
         maintenances = new Maintenances(kv, services, thread, view);
         LongSupplier wallMicros = Surroundings.of(system).wallMicros();
         LongSupplier wallMillis = () -> wallMicros.getAsLong() / 1_000;
+        datacenters = new Datacenters(kv, thread, settings.datacenter(), view, wallMillis);
         agent = new Agent(
                 kv,
                 services,

@@ -30,6 +30,20 @@ class LinkedSiteTest {
     }
 
     @Test
+    void theHeadersShowThatACopyIsTooOld() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(1))) {
+            TestPort port = new TestPort(cluster, cluster.node(1));
+            copy(cluster, true);
+
+            for (String path : List.of("kv/apps/?recurse", "catalog/services?stale")) {
+                assertThat(port.call("GET", path + "&dc=west", "").headers())
+                        .containsEntry("X-Consul-KnownLeader", "false");
+                assertThat(port.call("GET", path, "").headers()).containsEntry("X-Consul-KnownLeader", "true");
+            }
+        }
+    }
+
+    @Test
     void aCopyThatIsNotCompleteIsAFailureAndNoShorterAnswer() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(1))) {
             TestPort port = new TestPort(cluster, cluster.node(1));
