@@ -207,18 +207,22 @@ class ServerTest {
 
     @Test
     void aFullStoreTakesAnAccessListThatIsNoLongerThanTheFormer() {
+        ann.create("/guarded", TestClient.PERSISTENT);
+        assertThat(setLongAccessList("ann")).isZero();
         fillStore();
 
-        Message answer = ann.ask(
-                Types.SET_ACL,
-                out -> out.text("/d0000000000")
-                        .i4(1)
-                        .i4(1)
-                        .text("world")
-                        .text("anyone")
-                        .i4(-1));
+        assertThat(setLongAccessList("bob")).isZero();
+    }
 
-        assertThat(answer.error()).isZero();
+    /** The list is longer than the room that is left in a full store. Returns the error. */
+    private int setLongAccessList(String user) {
+        return ann.ask(Types.SET_ACL, out -> {
+                    out.text("/guarded").i4(2);
+                    out.i4(31).text("world").text("anyone");
+                    out.i4(1).text("digest").text(user + ":" + "x".repeat(900));
+                    out.i4(-1);
+                })
+                .error();
     }
 
     @Test
