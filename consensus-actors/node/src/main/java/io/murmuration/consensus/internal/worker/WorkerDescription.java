@@ -147,9 +147,9 @@ final class WorkerDescription {
                 .thenCompose(first -> first.succeeded() ? CompletableFuture.completedStage(first) : commit(join))
                 .exceptionallyCompose(failure -> {
                     // Below its feature level, and when it is full, the store keeps the first
-                    // description.
+                    // description. A leader of an older release takes the command for malformed.
                     Reason why = GroupClient.reasonOf(failure).reason();
-                    return why == Reason.UNSUPPORTED || why == Reason.QUOTA
+                    return why == Reason.UNSUPPORTED || why == Reason.MALFORMED || why == Reason.QUOTA
                             ? node.store()
                                     .command(() -> StoreCodec.encodeClaim(claim, text), StoreCodec::decodeTxnResult)
                             : CompletableFuture.failedStage(failure);
