@@ -18,7 +18,7 @@ public interface EntityContext {
 
     /**
      * Asks to be stopped, as an idle entity is. The messages that this life has not handled by then
-     * start the next one.
+     * start the next one. If it asks as it starts, it gets its first message all the same.
      */
     void passivate();
 }

@@ -29,6 +29,9 @@ public final class Entity<C, A> {
     boolean hasTaken;
     boolean stopping;
 
+    /** Whether it has asked to be stopped. */
+    boolean passivates;
+
     /** Since when it is idle, or stopping. */
     long sinceNanos;
 

@@ -299,6 +299,9 @@ public final class Region<C, P, A> {
         budget.remove(inbox.remove().id());
         entity.hasTaken = true;
         entity.inbox = inbox.isEmpty() ? null : inbox;
+        if (entity.passivates) {
+            stop(entity);
+        }
         deliverBacklog(entity);
         if (entity.stopping || entity.hasMessages()) {
             return;
@@ -318,10 +321,16 @@ public final class Region<C, P, A> {
         }
     }
 
-    /** An entity asks to be stopped. Does nothing if that life is over. */
+    /**
+     * An entity asks to be stopped. It takes one message first, so that lives make progress. Does
+     * nothing if that life is over.
+     */
     public void passivate(Entity<C, A> entity, long now) {
         nowNanos = now;
-        stop(entity);
+        entity.passivates = true;
+        if (entity.hasTaken) {
+            stop(entity);
+        }
     }
 
     private void stop(Entity<C, A> entity) {

@@ -239,6 +239,9 @@ final class RegionSimulation {
             assertThat(alive.put(entity.id(), actor))
                     .as("another life of %s", entity.id())
                     .isNull();
+            if (random.nextInt(20) == 0) {
+                tell(() -> region.passivate(entity, now));
+            }
             return actor;
         }
 
