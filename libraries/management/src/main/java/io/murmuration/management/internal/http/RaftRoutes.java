@@ -306,8 +306,10 @@ final class RaftRoutes {
         String nearest =
                 store.address(node.view().self()).map(ReplicaAddress::endpoint).orElse("");
         Optional<GroupStatus> first = within(view(store, nearest, viewMillis));
-        if (first.isEmpty() && !nearest.isEmpty()) {
-            first = within(view(store, "", viewMillis));
+        // A replica that waits for its first snapshot knows no others.
+        if (first.filter(own -> !own.replicas().isEmpty()).isEmpty() && !nearest.isEmpty()) {
+            Optional<GroupStatus> leader = within(view(store, "", viewMillis));
+            first = leader.isPresent() ? leader : first;
         }
         if (first.isEmpty()) {
             first = ofAnyReplica(store);

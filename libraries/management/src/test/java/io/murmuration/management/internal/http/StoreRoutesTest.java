@@ -19,6 +19,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -327,6 +328,14 @@ class StoreRoutesTest {
         assertThat(NODE.ask(200, "GET", "/leases", "").toString()).containsPattern(lease);
         assertThat(NODE.ask(200, "DELETE", "/leases?id=abc", "")).hasToString("{\"revoked\":\"abc\"}");
         NODE.ask(404, "GET", "/leases?id=abc", "");
+    }
+
+    @Test
+    void aReplicaThatWaitsForItsFirstSnapshotShowsTheOthersToo() throws IOException {
+        store.own = Optional.of(new ReplicaAddress(9, "alpha", "h:9"));
+        store.groups.put("h:9", StubStore.view(9, "learner", 0, 0).with(List.of(), 2));
+
+        assertThat(ask(200, "GET", "/raft", "").path("replicas")).hasSize(3);
     }
 
     @Test
