@@ -7,6 +7,7 @@ import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.IncrementalTask;
 import io.murmuration.consensus.machine.StateMachine;
+import io.murmuration.consensus.machine.WorkBudget;
 import io.murmuration.consensus.raft.ConfigChange;
 import io.murmuration.consensus.raft.ConfigChangeException;
 import io.murmuration.consensus.raft.ConfigChanger;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class GroupReplay {
 
     private static final int PART_BYTES = 4 << 20;
+
+    /** About a millisecond of work. */
+    private static final long STEP_UNITS = 20_000;
 
     private final GroupState state;
     private final Envelope envelope = new Envelope();
@@ -68,6 +72,20 @@ public final class GroupReplay {
      */
     public void read(Chunks content, long index, long term) {
         state.restore(content, index, term);
+    }
+
+    /** Does the same, unless the state takes more heap than this. Returns whether it was read. */
+    public boolean readWithin(long mostBytes, Chunks content, long index, long term) {
+        IncrementalTask<Restored> steps = state.reading(content);
+        Restored restored = null;
+        while (restored == null) {
+            restored = steps.next(new WorkBudget(STEP_UNITS));
+            if (state.machine().footprint().restoredBytes() > mostBytes) {
+                return false;
+            }
+        }
+        state.become(restored, index, term);
+        return true;
     }
 
     /**

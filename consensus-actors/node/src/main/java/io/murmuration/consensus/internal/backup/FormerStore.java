@@ -31,10 +31,15 @@ final class FormerStore {
     /**
      * Reads the store of a backup.
      *
-     * @throws IllegalArgumentException if it is damaged or of a newer release
+     * @param mostBytes of state that the heap holds
+     * @throws IllegalArgumentException if it is damaged, of a newer release or too large
      */
-    void read(Backup.Group group, Chunks content) {
-        replay.read(content, group.index(), group.term());
+    void read(Backup.Group group, Chunks content, long mostBytes) {
+        if (!replay.readWithin(mostBytes, content, group.index(), group.term())) {
+            throw new IllegalArgumentException("the store in the backup takes more than the " + mostBytes
+                    + " bytes that the heap of this process holds: start the instances with a heap as large as"
+                    + " that of the former ones");
+        }
         term = group.term();
     }
 

@@ -55,18 +55,18 @@ public record TransientFounding(
      * @throws IOException if the backup is damaged, unreadable or of a newer release
      */
     public InitialSnapshot snapshot() throws IOException {
-        return snapshot(new ArrayList<>());
+        return snapshot(new ArrayList<>(), Long.MAX_VALUE);
     }
 
     /** @param others receives the names of the groups of applications */
-    private InitialSnapshot snapshot(List<String> others) throws IOException {
+    private InitialSnapshot snapshot(List<String> others, long mostBytes) throws IOException {
         FormerStore former = new FormerStore();
         if (backup != null) {
             // The checksum is at the end, and only checked bytes are decoded.
             read(backup, (group, content) -> {});
             read(backup, (group, content) -> {
                 if (group.name().equals(Coordination.STORE)) {
-                    former.read(group, content);
+                    former.read(group, content, mostBytes);
                 } else {
                     others.add(group.name());
                 }
@@ -92,6 +92,12 @@ public record TransientFounding(
      */
     public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups)
             throws IOException {
+        found(directory, settings, replica, withGroups, Long.MAX_VALUE);
+    }
+
+    /** Does the same, and throws an {@link IOException} if the store needs more heap than this. */
+    public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups, long mostBytes)
+            throws IOException {
         ReplicaAddress self = founders.stream()
                 .filter(each -> each.replica() == replica)
                 .findFirst()
@@ -99,7 +105,7 @@ public record TransientFounding(
                         "replica " + Long.toHexString(replica) + " is none of the founders " + founders));
         NewCluster cluster = new NewCluster(clusterId, directory::logDisk, settings);
         List<String> others = new ArrayList<>();
-        cluster.takeStore(replica, snapshot(others));
+        cluster.takeStore(replica, snapshot(others, mostBytes));
         if (backup != null && withGroups && !others.isEmpty()) {
             read(backup, (group, content) -> {
                 if (!group.name().equals(Coordination.STORE)) {

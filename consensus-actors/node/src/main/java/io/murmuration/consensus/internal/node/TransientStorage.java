@@ -178,7 +178,8 @@ final class TransientStorage {
                         directory,
                         log,
                         acceptance.replicaOf(node),
-                        acceptance.proposer().equals(node));
+                        acceptance.proposer().equals(node),
+                        mostBytes);
         logOrigin(origin);
     }
 

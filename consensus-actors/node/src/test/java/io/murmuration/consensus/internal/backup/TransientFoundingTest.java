@@ -78,6 +78,17 @@ class TransientFoundingTest {
         return directory;
     }
 
+    @Test
+    void aStoreThatOutgrowsTheHeapWhileItIsReadIsRefused() throws IOException {
+        byte[] file = backup();
+        NodeDirectory directory = accepted(new MemoryDirectory("n1"));
+
+        assertThatIOException()
+                .isThrownBy(() ->
+                        from(() -> new ByteArrayInputStream(file)).found(directory, LogSettings.DEFAULT, 1, true, 10))
+                .withMessageContaining("heap");
+    }
+
     private record Read(SnapshotMeta meta, Bytes content) {
 
         static Read of(SnapshotMeta meta, Chunks content) {
