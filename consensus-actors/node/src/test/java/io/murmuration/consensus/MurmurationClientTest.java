@@ -5,12 +5,17 @@ import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.ConfigDocument;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.internal.recovery.NodeRecovery;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 @Tag("slow")
 class MurmurationClientTest {
@@ -118,6 +124,34 @@ class MurmurationClientTest {
             assertThat(get(client.kv().within(Duration.ofSeconds(50)).get("key")))
                     .isPresent();
             assertThat(endpoints(get(client.admin().status()))).doesNotContain(began);
+        }
+    }
+
+    @Test
+    void theLogOfAClientNamesTheSilentClusterAndAdvisesNoRecovery() throws InterruptedException {
+        TestNode node = node("only", "murmuration.consensus.expect = 1");
+        get(node.coordination.start());
+        String address = endpoints(get(node.coordination.admin().status())).get(0);
+        CompletableFuture<String> line = new CompletableFuture<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                line.complete(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(NodeRecovery.class);
+        logger.setLevel(Level.WARN);
+
+        try (MurmurationClient client = MurmurationClient.connect(address)) {
+            get(client.kv().put("key", "value"));
+            logger.addAppender(appender);
+            nodes.remove(0).close();
+
+            assertThat(get(line)).contains(address).doesNotContain("recover");
+        } finally {
+            logger.detachAppender(appender);
+            logger.setLevel(null);
         }
     }
 

@@ -242,8 +242,16 @@ public final class NodeRecovery {
         if (!text.equals(lostMajority)) {
             lostMajority = text;
             client.accept(new ClientActor.LostMajority(STORE, text));
-            if (!text.isEmpty()) {
+            if (text.isEmpty()) {
+                return;
+            }
+            if (node.contacts().isEmpty()) {
                 LOG.warn("no majority: reason={}", text);
+            } else {
+                // A client may only be cut off, and the log may be that of another cluster's node.
+                LOG.warn(
+                        "no majority answers this client, see `murmuration raft status` there: addresses={}",
+                        node.contacts());
             }
         }
     }
