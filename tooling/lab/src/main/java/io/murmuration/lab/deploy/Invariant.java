@@ -5,7 +5,7 @@ import io.murmuration.lab.simulation.Guarantee;
 /** The guarantees of a deployment. */
 public enum Invariant implements Guarantee {
     WRITES_KEPT("no acknowledged write is lost while a majority lives, or after a final backup"),
-    ONE_CLUSTER("a cluster answers only when those before it have ended or lost their majority"),
+    ONE_CLUSTER("only the newest cluster answers, and only when those before it have ended or lost their majority"),
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
     VOTERS_KEPT("a crash never lowers the number of voters"),
     HANDED_OVER("a voter that stops in order and reaches a majority is no voter when it ends"),

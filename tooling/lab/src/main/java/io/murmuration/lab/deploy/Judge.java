@@ -64,6 +64,9 @@ final class Judge {
     /** For how long each instance that leaves has reached no majority. */
     private final Map<String, Long> cutOff = new HashMap<>();
 
+    /** The backup folder says that all others are over (T-8, T-9). */
+    private long foundedLast;
+
     private long current;
     private long highest;
     private int keys;
@@ -82,7 +85,9 @@ final class Judge {
     }
 
     void founded(Acceptance founding, SnapshotMeta first) {
-        clusters.putIfAbsent(founding.clusterId(), new Cluster(founding));
+        if (clusters.putIfAbsent(founding.clusterId(), new Cluster(founding)) == null) {
+            foundedLast = founding.clusterId();
+        }
         configured(founding.clusterId(), first.index(), first.configuration(), founding.replicas());
     }
 
@@ -145,6 +150,10 @@ final class Judge {
 
     /** A replica answers a write or a linearizable read. */
     void answers(long id) {
+        if (id != foundedLast) {
+            world.broke(new Violation(
+                    Invariant.ONE_CLUSTER, shown(id) + " answers after " + shown(foundedLast) + " was founded"));
+        }
         if (id == current) {
             return;
         }
