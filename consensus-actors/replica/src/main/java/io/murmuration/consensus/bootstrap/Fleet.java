@@ -91,13 +91,12 @@ public record Fleet(String self, List<Instance> instances) {
                 .anyMatch(each -> each.holds(cluster) || !each.advertisement().isTransient());
     }
 
-    /** Returns whether the seeds list addresses, but none of a live member of that cluster. */
-    public boolean isUnlisted(long cluster, List<Address> seeds) {
-        return !seeds.isEmpty()
-                && instances.stream()
-                        .filter(each ->
-                                each.member().isLive() && each.advertisement().clusterId() == cluster)
-                        .noneMatch(each -> seeds.stream().anyMatch(each.member().address()::isSameAs));
+    /** Returns the live members whose addresses the seeds list. */
+    public List<Instance> listed(List<Address> seeds) {
+        return instances.stream()
+                .filter(each -> each.member().isLive()
+                        && seeds.stream().anyMatch(each.member().address()::isSameAs))
+                .toList();
     }
 
     /** Returns whether a live member says that it leaves. */

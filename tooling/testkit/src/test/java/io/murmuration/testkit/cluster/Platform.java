@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -166,6 +167,17 @@ final class Platform implements AutoCloseable {
             for (int number = all.size() + 1; number <= all.size() + next; number++) {
                 links.cutOneWay(each.number, number);
                 links.cutOneWay(number, each.number);
+            }
+        }
+    }
+
+    /** Cuts the network between these instances and all others, or heals it. */
+    void cutOff(List<Instance> some, boolean cut) {
+        BiConsumer<Integer, Integer> change = cut ? links::cutOneWay : links::healOneWay;
+        for (Instance other : all) {
+            for (Instance one : some.contains(other) ? List.<Instance>of() : some) {
+                change.accept(one.number, other.number);
+                change.accept(other.number, one.number);
             }
         }
     }

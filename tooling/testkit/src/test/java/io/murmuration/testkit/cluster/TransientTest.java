@@ -144,6 +144,59 @@ class TransientTest {
         }
     }
 
+    @Test
+    void anotherDeploymentEndsNoClusterThroughAMinorityThatWasCutOff() throws IOException {
+        try (Platform platform = withBackups("")) {
+            platform.start(3);
+            List<Instance> lost = platform.start(2);
+            platform.pass(A_WHILE);
+            long cluster = platform.status().clusterId();
+            Files.writeString(files(".clusters").get(0), "abcd\n", StandardOpenOption.APPEND);
+            platform.pass(A_WHILE);
+            platform.cutOff(lost, true);
+            lost.forEach(each -> platform.listed.remove(Links.address(each.number)));
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            platform.cutOff(lost, false);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(writes(platform, platform.running.get(0))).isTrue();
+            assertThat(platform.status().clusterId()).isEqualTo(cluster);
+        }
+    }
+
+    @Test
+    void anotherDeploymentEndsNoClusterWhoseSeedsNeverListedItsInstances() throws IOException {
+        try (Platform platform = withBackups("expect = 1")) {
+            List<Instance> founder = platform.start(1);
+            Instance heir = platform.launch(1, "").get(0);
+            // An address at which no member is, such as a virtual one.
+            platform.listed.set(1, Links.address(99));
+            platform.pass(A_WHILE);
+            platform.stop(founder);
+            Files.writeString(files(".clusters").get(0), "abcd\n", StandardOpenOption.APPEND);
+            platform.pass(A_WHILE);
+
+            assertThat(writes(platform, heir)).isTrue();
+        }
+    }
+
+    @Test
+    void aCutOffClusterEndsAlthoughItWasNotFoundedWithThisFolder() throws IOException {
+        try (Platform platform = withBackups("expect = 1")) {
+            List<Instance> former = platform.start(1);
+            Files.delete(files(".clusters").get(0));
+            platform.pass(A_WHILE);
+            platform.cutFromNext(former, 1);
+            platform.listed.clear();
+            platform.start(1);
+            platform.pass(A_WHILE);
+
+            assertThat(writes(platform, former.get(0))).isFalse();
+            assertThat(writes(platform, newest(platform))).isTrue();
+        }
+    }
+
     private static boolean writes(Platform platform, Instance at) {
         return platform.await(at.coordination.kv().put("key", "later").handle((revision, failure) -> failure == null));
     }

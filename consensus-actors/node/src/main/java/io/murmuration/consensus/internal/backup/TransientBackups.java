@@ -50,8 +50,8 @@ public final class TransientBackups implements BackupPlace {
      */
     public record Best(String name, long revision, boolean isFinal, Instant taken) {}
 
-    /** Stands for the end of the cluster before it, in {@link #began}. */
-    public static final long ENDED = 0;
+    /** Stands for the end of the cluster before it, in the list of clusters. */
+    private static final long ENDED = 0;
 
     private static final int CLUSTERS_KEPT = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(TransientBackups.class);
@@ -280,27 +280,30 @@ public final class TransientBackups implements BackupPlace {
         syncFolder();
     }
 
-    /**
-     * Records that these clusters began in this order, unless that is known. A cluster that is
-     * followed by another, or by {@link #ENDED}, must never serve again.
-     */
-    public void began(long... clusters) throws IOException {
+    /** Records that a cluster began, unless that is known. Those before it are over. */
+    public void began(long cluster) throws IOException {
         List<String> ids = clusters();
-        List<String> before = List.copyOf(ids);
-        String previous = "";
-        for (long cluster : clusters) {
-            // A cluster that ends after its successor began must not end that one.
-            boolean ends = cluster == ENDED
-                    && !ids.isEmpty()
-                    && ids.get(ids.size() - 1).equals(previous);
-            previous = familyOf(cluster);
-            if (ends || (cluster != ENDED && !ids.contains(previous))) {
-                ids.add(previous);
-            }
+        if (!ids.contains(familyOf(cluster))) {
+            ids.add(familyOf(cluster));
+            store(ids);
         }
-        if (ids.equals(before)) {
+    }
+
+    /** Records that a cluster is over. If another is the present one, it stays that. */
+    public void ended(long cluster) throws IOException {
+        List<String> ids = clusters();
+        if (!ids.contains(familyOf(cluster))) {
+            ids.add(ids.size() - (hasPresent(ids) ? 1 : 0), familyOf(cluster));
+        } else if (ids.indexOf(familyOf(cluster)) < ids.size() - 1) {
             return;
         }
+        if (ids.get(ids.size() - 1).equals(familyOf(cluster))) {
+            ids.add(familyOf(ENDED));
+        }
+        store(ids);
+    }
+
+    private void store(List<String> ids) throws IOException {
         Path temporary = folder.resolve(names.temporary());
         try {
             List<String> latest = ids.subList(Math.max(0, ids.size() - CLUSTERS_KEPT), ids.size());
@@ -315,6 +318,17 @@ public final class TransientBackups implements BackupPlace {
             Files.deleteIfExists(temporary);
         }
         syncFolder();
+    }
+
+    /** Records a cluster that no founder has recorded, unless another is the present one. */
+    public void adopt(long cluster) throws IOException {
+        if (!hasPresent(clusters())) {
+            began(cluster);
+        }
+    }
+
+    private static boolean hasPresent(List<String> ids) {
+        return !ids.isEmpty() && !ids.get(ids.size() - 1).equals(familyOf(ENDED));
     }
 
     /** Returns whether that cluster has ended, or another one was founded after it. */

@@ -7,10 +7,12 @@ import io.murmuration.consensus.autopilot.JoinRetry;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One replica of a node, with what it has published last. Only {@link ReplicaHost} changes it. */
@@ -77,13 +79,18 @@ final class HostedReplica {
      */
     boolean majorityMayAnswer(MembershipView view, boolean forGood) {
         boolean needed = forGood && configuration.isVoter(replica);
+        return (needed || !view.isolated())
+                && hasMajority(view, member -> member.isLive() || (needed && member.state() == MemberState.DEAD));
+    }
+
+    /** Returns whether most of the voters that it knows are such members. */
+    boolean hasMajority(MembershipView view, Predicate<Member> counts) {
         long there = addresses.stream()
                 .filter(each -> configuration.voters().contains(each.replica()))
                 .flatMap(each -> view.member(each.node()).stream())
-                .filter(member -> member.isLive() || (needed && member.state() == MemberState.DEAD))
+                .filter(counts)
                 .count();
-        return (needed || !view.isolated())
-                && 2 * there > configuration.voters().size();
+        return 2 * there > configuration.voters().size();
     }
 
     /** Notes whether the replica takes part, and hears from its group. */

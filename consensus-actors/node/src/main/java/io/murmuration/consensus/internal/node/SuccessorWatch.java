@@ -1,11 +1,14 @@
 package io.murmuration.consensus.internal.node;
 
 import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +37,9 @@ final class SuccessorWatch {
 
     private long replaced;
     private long warnedOf;
+
+    /** Whether the seeds have ever listed this node. A virtual address never does. */
+    private boolean wasListed;
 
     SuccessorWatch(CoordinationActor node, TransientStorage storage, ActorSystem<?> system) {
         this.node = node;
@@ -68,22 +74,30 @@ final class SuccessorWatch {
             return;
         }
         aside.execute(() -> {
-            if (storage.hasSuccessor(own)) {
-                node.execute(() -> lookUpSeeds(own));
-            }
+            boolean hasSuccessor = storage.hasSuccessor(own);
+            node.execute(() -> lookUpSeeds(own, hasSuccessor));
             later();
         });
     }
 
-    private void lookUpSeeds(long own) {
-        if (own == cluster) {
+    private void lookUpSeeds(long own, boolean hasSuccessor) {
+        if (own == cluster && (hasSuccessor || !wasListed)) {
             CompletionStage<List<Address>> seeds = membership.lookUpSeeds();
-            seeds.thenAcceptAsync(found -> listed(own, found), node);
+            seeds.thenAcceptAsync(found -> listed(own, hasSuccessor, found), node);
         }
     }
 
-    private void listed(long own, List<Address> seeds) {
-        if (Fleet.of(membership.view()).isUnlisted(own, seeds)) {
+    private void listed(long own, boolean hasSuccessor, List<Address> seeds) {
+        MembershipView view = membership.view();
+        List<Fleet.Instance> listed = Fleet.of(view).listed(seeds);
+        wasListed |= listed.stream().anyMatch(each -> each.name().equals(view.self()));
+        if (!hasSuccessor || own != cluster) {
+            return;
+        }
+        boolean unlisted = !seeds.isEmpty()
+                && listed.stream().noneMatch(each -> each.advertisement().clusterId() == own);
+        boolean listsOther = listed.stream().anyMatch(each -> !each.isFor(own));
+        if (unlisted && (listsOther || (wasListed && seesMajority(view)))) {
             replaced = own;
             node.changed();
         } else if (warnedOf != own) {
@@ -93,5 +107,12 @@ final class SuccessorWatch {
                             + " advice=\"stop one of them, or give them different cluster names\"",
                     Long.toHexString(own));
         }
+    }
+
+    /** A minority that is cut off cannot tell whether the seeds list the rest of its cluster. */
+    private boolean seesMajority(MembershipView view) {
+        ReplicaHost hosts = node.hosts();
+        HostedReplica store = hosts == null ? null : hosts.hosted(Coordination.STORE);
+        return store != null && store.hasMajority(view, Member::isLive);
     }
 }

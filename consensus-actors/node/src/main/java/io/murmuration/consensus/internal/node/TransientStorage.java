@@ -59,10 +59,17 @@ final class TransientStorage {
         }
     }
 
-    /** Returns whether the folder can be read, and says that a cluster began after this one. */
+    /**
+     * Returns whether the folder can be read, and says that a cluster began after this one. Records
+     * a cluster that was restored or came from volumes, so that it may learn that later.
+     */
     boolean hasSuccessor(long cluster) {
+        if (backups == null) {
+            return false;
+        }
         try {
-            return backups != null && backups.hasSuccessor(cluster);
+            backups.adopt(cluster);
+            return backups.hasSuccessor(cluster);
         } catch (IOException e) {
             // Backups report a broken folder.
             LOG.debug("the backup folder does not say whether this cluster is over: reason={}", FileErrors.text(e));
@@ -224,7 +231,7 @@ final class TransientStorage {
         }
         directory.discard();
         try {
-            folder.began(last.head().clusterId(), TransientBackups.ENDED);
+            folder.ended(last.head().clusterId());
             folder.markFinal(file);
             LOG.info("final backup written: file={} revision={}", file, last.revision());
         } catch (IOException e) {

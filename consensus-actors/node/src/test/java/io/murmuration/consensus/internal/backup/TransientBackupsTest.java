@@ -108,12 +108,26 @@ class TransientBackupsTest {
         shop(1).began(former);
         shop(1).began(present);
 
-        shop(1).began(former, TransientBackups.ENDED);
+        shop(1).ended(former);
 
         assertThat(shop(1).isOver(former)).isTrue();
         assertThat(shop(1).isOver(present)).isFalse();
-        shop(1).began(present, TransientBackups.ENDED);
+        shop(1).ended(present);
         assertThat(shop(1).isOver(present)).isTrue();
+    }
+
+    /** A cluster that was restored, or came from volumes, has no founder that records it. */
+    @Test
+    void anUnrecordedClusterNeverBecomesTheSuccessorOfThePresentOne() throws IOException {
+        long unrecorded = 1L << 32;
+        long present = 2L << 32;
+        shop(1).began(present);
+
+        shop(1).adopt(unrecorded);
+        shop(1).ended(unrecorded);
+
+        assertThat(shop(1).isOver(present)).isFalse();
+        assertThat(shop(1).isOver(unrecorded)).isTrue();
     }
 
     @Test
