@@ -105,15 +105,15 @@ public final class OwnInstance {
         return InstanceCodec.encode(shown, stated == null ? Bytes.EMPTY : stated.details());
     }
 
-    /** Returns a value without reason that needs no more room than the stored one; null if none. */
+    /** Returns a value without reason that needs no more room than a stored one; null if none. */
     @Nullable
     Bytes brief() {
-        if (instance == null || storedBytes == 0) {
+        if (instance == null) {
             return null;
         }
         Bytes details = stated == null ? Bytes.EMPTY : stated.shorten().apply(stated.details());
         Bytes value = InstanceCodec.encode(instance.with(instance.health(), ""), details);
-        return value.size() <= storedBytes ? value : null;
+        return storedBytes == 0 || value.size() <= storedBytes ? value : null;
     }
 
     /** Returns the instance as this node writes it to the catalogue. */

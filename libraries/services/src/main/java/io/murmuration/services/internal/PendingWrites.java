@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * change. Only the newest value of a key is written.
  *
  * <p>A full store refuses a transaction as a whole. What needs no room then goes ahead by itself:
- * deletions, and a <i>brief</i> value of each other key. The whole value follows when it fits.
+ * deletions, and a <i>brief</i> value of each stored key. Then come those of the other keys, which
+ * need little room. The whole value follows when it fits.
  */
 final class PendingWrites {
 
@@ -47,10 +49,11 @@ final class PendingWrites {
     /** The pending keys whose brief value is written, or on its way. */
     private final Set<Bytes> briefed = new HashSet<>();
 
-    /** What goes ahead after a refusal. The two do not mix, as a brief value may be refused too. */
+    /** What goes ahead after a refusal. They do not mix, as a brief value may be refused too. */
     private final Queue<Bytes> deletions = new ArrayDeque<>();
 
     private final Queue<Bytes> briefs = new ArrayDeque<>();
+    private final Queue<Bytes> additions = new ArrayDeque<>();
     private boolean isAhead;
     private boolean urgent;
     private boolean sending;
@@ -103,17 +106,17 @@ final class PendingWrites {
 
     /** Returns whether {@link #takeAhead} comes before {@link #take}. */
     boolean hasAhead() {
-        return !deletions.isEmpty() || !briefs.isEmpty();
+        return !deletions.isEmpty() || !briefs.isEmpty() || !additions.isEmpty();
     }
 
     /**
-     * Returns the next writes that need no room; there may be none.
+     * Returns the next writes that need little or no room; there may be none.
      *
-     * @param brief returns a value that is no larger than the stored one; null if there is none
+     * @param brief returns a value that is no larger than a stored one; null if there is none
      */
     List<Write> takeAhead(Function<Bytes, @Nullable Bytes> brief) {
         boolean deletes = !deletions.isEmpty();
-        Queue<Bytes> keys = deletes ? deletions : briefs;
+        Queue<Bytes> keys = deletes ? deletions : briefs.isEmpty() ? additions : briefs;
         List<Write> next = new ArrayList<>();
         int bytes = 0;
         while (!keys.isEmpty() && next.size() < MOST && bytes < BYTES) {
@@ -177,6 +180,7 @@ final class PendingWrites {
         nextNanos = nowNanos + RETRY_NANOS;
         deletions.clear();
         briefs.clear();
+        additions.clear();
         if (isAhead) {
             writes.forEach(write -> briefed.remove(write.key()));
         }
@@ -190,13 +194,20 @@ final class PendingWrites {
         }
     }
 
-    /** The store had no room for the transaction. */
-    void refused(List<Write> writes, long nowNanos) {
+    /**
+     * The store had no room for the transaction.
+     *
+     * @param isStored tells whether a key has a value under the present session
+     */
+    void refused(List<Write> writes, Predicate<Bytes> isStored, long nowNanos) {
         failed(writes, nowNanos);
         if (!isAhead) {
             pending.values().stream()
                     .filter(write -> !briefed.contains(write.key()))
-                    .forEach(write -> (write.value() == null ? deletions : briefs).add(write.key()));
+                    .forEach(write -> (write.value() == null
+                                    ? deletions
+                                    : isStored.test(write.key()) ? briefs : additions)
+                            .add(write.key()));
         }
     }
 

@@ -409,6 +409,11 @@ public final class Registry {
         effects.write(session, new Txn(List.of(), ops, List.of()));
     }
 
+    private boolean isStored(Bytes key) {
+        OwnInstance own = byKey.get(key);
+        return own != null && own.storedBytes > 0;
+    }
+
     private @Nullable Bytes brief(Bytes key) {
         OwnInstance own = byKey.get(key);
         return own == null ? null : own.brief();
@@ -431,7 +436,7 @@ public final class Registry {
     /** The transaction under this session has failed, or nobody knows. It is repeated. */
     public void notWritten(long under, CoordinationException why, long nowNanos) {
         if (why.reason() == Reason.QUOTA) {
-            writes.refused(sent, nowNanos);
+            writes.refused(sent, this::isStored, nowNanos);
         } else {
             writes.failed(sent, nowNanos);
         }

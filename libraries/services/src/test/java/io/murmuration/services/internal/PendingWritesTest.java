@@ -82,7 +82,7 @@ class PendingWritesTest {
         Bytes brief = Bytes.of("brief");
         writes.urgent(bytes(1), whole, () -> written.set(true));
         writes.urgent(bytes(2), null, null);
-        writes.refused(writes.take(0, SPACING), 0);
+        writes.refused(writes.take(0, SPACING), key -> true, 0);
 
         for (Bytes expected : new Bytes[] {null, brief}) {
             assertThat(writes.waitNanos(0)).isZero();
@@ -92,11 +92,28 @@ class PendingWritesTest {
         }
         assertThat(written).isTrue();
         assertThat(writes.waitNanos(0)).isEqualTo(SECOND);
-        writes.refused(writes.take(SECOND, SPACING), SECOND);
+        writes.refused(writes.take(SECOND, SPACING), key -> true, SECOND);
         assertThat(writes.hasAhead()).isFalse();
         assertThat(writes.take(2 * SECOND, SPACING))
                 .extracting(PendingWrites.Write::value)
                 .containsExactly(whole);
+    }
+
+    @Test
+    void aKeyThatNeedsRoomDoesNotHoldUpTheBriefValueOfAStoredOne() {
+        Bytes value = Bytes.of("value");
+        writes.urgent(bytes(1), value, null);
+        writes.urgent(bytes(2), value, null);
+        writes.refused(writes.take(0, SPACING), bytes(2)::equals, 0);
+
+        List<PendingWrites.Write> stored = writes.takeAhead(key -> value);
+        writes.written(stored);
+        List<PendingWrites.Write> added = writes.takeAhead(key -> value);
+        writes.refused(added, bytes(2)::equals, 0);
+
+        assertThat(stored).extracting(PendingWrites.Write::key).containsExactly(bytes(2));
+        assertThat(added).extracting(PendingWrites.Write::key).containsExactly(bytes(1));
+        assertThat(writes.waitNanos(0)).isEqualTo(SECOND);
     }
 
     @Test

@@ -84,9 +84,7 @@ class ExhaustionTest {
         assertThat(one.probed).contains("127.0.0.1:2");
     }
 
-    @Test
-    void failuresRecoveriesAndDeregistrationsArePublishedWhenTheReserveIsUsedUpToo() {
-        TestPort two = new TestPort(cluster, cluster.node(2));
+    private void useUpTheStoreAndTheReserve() {
         for (int id = 0; id < 8; id++) {
             one.register("{'Name':'loud','ID':'" + id + "','Checks':[" + repeated(16, "{'TTL':'1h'}") + "]}");
         }
@@ -101,6 +99,32 @@ class ExhaustionTest {
                     "agent/check/warn/service:" + check / 16 + ":" + (check % 16 + 1) + "?note=" + "x".repeat(4_096),
                     "");
         }
+    }
+
+    @Test
+    void instancesComeBackAfterALostSessionWhenTheirOutputsHaveNoRoom() {
+        TestPort two = new TestPort(cluster, cluster.node(2));
+        useUpTheStoreAndTheReserve();
+        pass(3);
+
+        cluster.faults().isolate(cluster.node(1));
+        pass(30);
+        assertThat(two.get("health/service/loud").json()).isEmpty();
+        cluster.faults().heal();
+        pass(30);
+
+        assertThat(two.get("health/service/loud").json()).hasSize(8);
+        assertThat(two.get("health/service/web?passing").json()).hasSize(1);
+        one.call("DELETE", "kv/f/?recurse", "");
+        pass(3);
+        assertThat(two.get("health/checks/loud").json().at("/0/Output").asText())
+                .startsWith("xxx");
+    }
+
+    @Test
+    void failuresRecoveriesAndDeregistrationsArePublishedWhenTheReserveIsUsedUpToo() {
+        TestPort two = new TestPort(cluster, cluster.node(2));
+        useUpTheStoreAndTheReserve();
 
         for (String word : List.of("fail", "pass", "fail")) {
             one.put("agent/check/" + word + "/service:web?note=" + "y".repeat(4_096), "");
