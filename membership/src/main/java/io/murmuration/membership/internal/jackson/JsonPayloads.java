@@ -2,25 +2,31 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import com.fasterxml.jackson.datatype.jsr310.ser.ZonedDateTimeSerializer;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 import io.murmuration.membership.UnreadablePayloadException;
 import io.murmuration.security.text.ShownText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -51,7 +57,7 @@ public final class JsonPayloads<T> {
             .visibility(PropertyAccessor.SETTER, JsonAutoDetect.Visibility.NONE)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .addModule(withZones())
             .addModule(new SimpleModule("SetsInOrder").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .build();
 
@@ -67,6 +73,19 @@ public final class JsonPayloads<T> {
 
     public Class<T> type() {
         return type;
+    }
+
+    /** Jackson's own feature for this would overrule the pattern of a {@code @JsonFormat}. */
+    private static SimpleModule withZones() {
+        return new SimpleModule("Zones")
+                .addSerializer(ZonedDateTime.class, new ZonedDateTimeSerializer(DateTimeFormatter.ISO_ZONED_DATE_TIME))
+                .addKeySerializer(ZonedDateTime.class, new JsonSerializer<>() {
+                    @Override
+                    public void serialize(ZonedDateTime key, JsonGenerator json, SerializerProvider provider)
+                            throws IOException {
+                        json.writeFieldName(DateTimeFormatter.ISO_ZONED_DATE_TIME.format(key));
+                    }
+                });
     }
 
     private static SimpleModule withoutClasses() {

@@ -31,13 +31,17 @@ final class WrittenClasses extends JsonGeneratorDelegate {
     }
 
     @Override
-    public void writeNumber(BigDecimal number) throws IOException {
-        double near = number.doubleValue();
-        if (number.scale() != 0
-                && (Double.isInfinite(near) || BigDecimal.valueOf(near).compareTo(number) != 0)) {
+    public void writeNumber(@Nullable BigDecimal number) throws IOException {
+        if (number != null && !arrivesUntyped(number)) {
             counts.merge(BigDecimal.class, 1, Integer::sum);
         }
         super.writeNumber(number);
+    }
+
+    private static boolean arrivesUntyped(BigDecimal number) {
+        double near = number.doubleValue();
+        return number.scale() == 0
+                || (!Double.isInfinite(near) && BigDecimal.valueOf(near).compareTo(number) == 0);
     }
 
     /** Returns a class of which another one has counted fewer values. */

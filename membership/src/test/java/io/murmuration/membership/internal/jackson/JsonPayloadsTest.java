@@ -3,10 +3,17 @@ package io.murmuration.membership.internal.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +49,26 @@ class JsonPayloadsTest {
             ZonedDateTime due,
             @JsonIgnore Payment own) {}
 
+    record Dates(
+            @JsonFormat(pattern = "dd.MM.yyyy HH:mm XXX") ZonedDateTime plain,
+
+            @JsonFormat(shape = JsonFormat.Shape.STRING, pattern = "dd.MM.yyyy HH:mm XXX")
+            ZonedDateTime shaped,
+
+            Map<ZonedDateTime, String> keys) {}
+
+    @JsonSerialize(using = PriceWriter.class)
+    record Price(BigDecimal tax) {}
+
+    static class PriceWriter extends JsonSerializer<Price> {
+        @Override
+        public void serialize(Price price, JsonGenerator json, SerializerProvider provider) throws IOException {
+            json.writeStartObject();
+            json.writeNumberField("tax", price.tax());
+            json.writeEndObject();
+        }
+    }
+
     private static final BigDecimal LONG_DECIMAL = new BigDecimal("12345678901234567.89");
 
     @Test
@@ -61,6 +88,29 @@ class JsonPayloadsTest {
     void aDecimalThatWouldLoseDigitsIsRefused() {
         assertThatThrownBy(() -> new JsonPayloads<>(Box.class).write(new Box<>(LONG_DECIMAL)))
                 .hasMessageContaining("BigDecimal would not arrive");
+        assertThatThrownBy(() -> new JsonPayloads<>(Box.class).write(new Box<>(new BigDecimal("1e400"))))
+                .hasMessageContaining("BigDecimal would not arrive");
+    }
+
+    @Test
+    void aDateIsWrittenInThePatternOfItsFieldAndAKeyKeepsItsZone() {
+        JsonPayloads<Dates> json = new JsonPayloads<>(Dates.class);
+        ZonedDateTime offset = ZonedDateTime.parse("2030-03-30T09:00+01:00");
+        Dates dates =
+                new Dates(offset, offset, Map.of(ZonedDateTime.parse("2030-03-30T09:00+01:00[Europe/Berlin]"), "due"));
+
+        byte[] payload = json.write(dates);
+
+        assertThat(json.read(payload)).isEqualTo(dates);
+        assertThat(new String(payload, StandardCharsets.UTF_8))
+                .contains("\"plain\":\"30.03.2030 09:00 +01:00\"", "\"shaped\":\"30.03.2030 09:00 +01:00\"");
+    }
+
+    @Test
+    void aSerializerOfTheApplicationMayWriteANullDecimal() {
+        JsonPayloads<Price> json = new JsonPayloads<>(Price.class);
+
+        assertThat(json.read(json.write(new Price(null)))).isEqualTo(new Price(null));
     }
 
     @Test
