@@ -12,6 +12,7 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.pattern.StatusReply;
 import io.murmuration.membership.discovery.ContactPoints;
+import io.murmuration.membership.internal.jackson.AddedModules;
 import io.murmuration.membership.internal.variant.Variant;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Binding;
@@ -54,6 +55,7 @@ public final class Membership implements Extension {
     private volatile @Nullable LocalTopics topics;
 
     private Membership(ActorSystem<?> system, MembershipSettings settings, MembershipNode node) {
+        AddedModules.addTo(system);
         this.system = system;
         this.settings = settings;
         this.node = node;

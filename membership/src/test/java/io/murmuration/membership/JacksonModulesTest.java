@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -69,6 +70,23 @@ class JacksonModulesTest {
                             .getOrCreate("jackson-cbor", Optional.empty())
                             .getRegisteredModuleIds())
                     .contains(new Added().getTypeId(), new OptionalScalaModule().getTypeId());
+        } finally {
+            system.terminate();
+        }
+    }
+
+    @Test
+    void aNodeUsesAnAddedModuleAlsoWithoutTheExtensionsOfLibraries() {
+        Config own = ConfigFactory.parseString(ROOT + "jackson-modules += \"" + Added.class.getName() + "\""
+                + ", akka.library-extensions = [], murmuration.membership { name = alpha, bind.port = 0 }");
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop", ConfigFactory.load(own));
+        try {
+            Membership.get(system);
+
+            assertThat(JacksonObjectMapperProvider.get(system)
+                            .getOrCreate("jackson-json", Optional.empty())
+                            .getRegisteredModuleIds())
+                    .contains(new Added().getTypeId());
         } finally {
             system.terminate();
         }

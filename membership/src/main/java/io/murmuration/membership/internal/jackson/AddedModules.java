@@ -1,6 +1,7 @@
 package io.murmuration.membership.internal.jackson;
 
 import akka.actor.AbstractExtensionId;
+import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Extension;
 import akka.actor.ExtensionIdProvider;
@@ -23,9 +24,17 @@ public final class AddedModules extends AbstractExtensionId<AddedModules> implem
     private static final String ROOT = "akka.serialization.jackson";
     private static final List<String> BINDINGS = List.of("jackson-json", "jackson-cbor", "jackson-cbor-264");
 
+    /** Akka tells extensions apart by the identity of this. */
+    private static final AddedModules ID = new AddedModules();
+
+    /** Adds the modules unless that is done: an application may have emptied Akka's extensions. */
+    public static void addTo(ClassicActorSystemProvider system) {
+        ID.get(system);
+    }
+
     @Override
     public AddedModules lookup() {
-        return this;
+        return ID;
     }
 
     @Override
