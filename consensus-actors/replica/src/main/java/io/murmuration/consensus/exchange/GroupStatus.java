@@ -131,7 +131,8 @@ public record GroupStatus(
      * @param matchIndex last entry at which its log matches the leader's; -1 unless the leader
      *     reports it
      * @param active whether the leader has heard from it recently
-     * @param state of replication to it: probe, replicate, snapshot; empty if unknown
+     * @param state of replication to it: probe, replicate, snapshot, or failing for a snapshot
+     *     after several that did not arrive; empty if unknown
      */
     public record ReplicaStatus(ReplicaAddress address, String role, long matchIndex, boolean active, String state) {
 

@@ -761,7 +761,7 @@ public final class GroupReplica {
 
     /** Returns the status of the group as seen by this replica. */
     public GroupStatus status() {
-        return StatusReport.of(context, quorum.isKept());
+        return StatusReport.of(context, snapshots, quorum.isKept());
     }
 
     /** Returns how much the group holds. */

@@ -28,6 +28,9 @@ final class Snapshotter {
     /** A state has shrunk if it has lost one part in {@value} since the last snapshot. */
     private static final int SHRUNK_PART = 10;
 
+    /** A replica that has missed this many snapshots in a row will hardly get the next one. */
+    private static final int MISSED_MOST = 3;
+
     private final ReplicaContext context;
     private final Compaction compaction;
     private final List<Long> refused = new ArrayList<>();
@@ -35,6 +38,7 @@ final class Snapshotter {
     private final TreeMap<Long, Long> wrong = new TreeMap<>();
 
     private final TreeSet<Long> sending = new TreeSet<>();
+    private final TreeMap<Long, Integer> missed = new TreeMap<>();
     private @Nullable SnapshotMeta newest;
     private long lastIndex;
     /** What {@link Compaction#appliedBytes} was when the last snapshot was taken. */
@@ -200,8 +204,15 @@ final class Snapshotter {
     /** The transfer of a snapshot has ended. */
     void sent(long peer, boolean arrived) {
         sending.remove(peer);
+        missed.put(peer, arrived ? 0 : Math.min(MISSED_MOST, missed.getOrDefault(peer, 0) + 1));
+        missed.keySet().removeIf(each -> !context.raft().configuration().contains(each));
         // The peer may have room only for the present state.
         requested |= !arrived && context.state.machine().sizeBytes() < lastSizeBytes - lastSizeBytes / SHRUNK_PART;
+    }
+
+    /** Returns whether the transfers to that replica keep failing, as when its disk is full. */
+    boolean keepsFailing(long peer) {
+        return missed.getOrDefault(peer, 0) == MISSED_MOST;
     }
 
     /** Requests a new snapshot, so that the entries before it need not be applied again. */
@@ -219,6 +230,9 @@ final class Snapshotter {
 
     void tick() {
         ticksSinceWritten++;
+        if (context.raft().role() != Role.LEADER) {
+            missed.clear();
+        }
         boolean hasRoom = hasRoom();
         ticksToRetry = lackedRoom && hasRoom ? 0 : Math.max(0, ticksToRetry - 1);
         lackedRoom = failures > 0 && !hasRoom;

@@ -17,12 +17,12 @@ final class StatusReport {
 
     private StatusReport() {}
 
-    static GroupStatus of(ReplicaContext context, boolean quorum) {
+    static GroupStatus of(ReplicaContext context, Snapshotter snapshots, boolean quorum) {
         Raft raft = context.raft();
         ReplicaSet all = raft.configuration().replicas();
         List<ReplicaStatus> replicas = new ArrayList<>(all.size());
         for (int i = 0; i < all.size(); i++) {
-            replicas.add(replica(context, all.at(i)));
+            replicas.add(replica(context, snapshots, all.at(i)));
         }
         boolean learner = raft.configuration().isLearner(raft.id());
         return new GroupStatus(
@@ -42,7 +42,7 @@ final class StatusReport {
                 context.state.level());
     }
 
-    private static ReplicaStatus replica(ReplicaContext context, long id) {
+    private static ReplicaStatus replica(ReplicaContext context, Snapshotter snapshots, long id) {
         Raft raft = context.raft();
         Configuration configuration = raft.configuration();
         ReplicaAddress known = context.state.address(id);
@@ -53,11 +53,9 @@ final class StatusReport {
             return new ReplicaStatus(address, role, -1, id == raft.id() || id == raft.leader(), "");
         }
         boolean self = id == raft.id();
+        String state = progress.state().name().toLowerCase(Locale.ROOT);
+        boolean failing = state.equals("snapshot") && snapshots.keepsFailing(id);
         return new ReplicaStatus(
-                address,
-                role,
-                progress.match(),
-                self || progress.isHeard(),
-                self ? "" : progress.state().name().toLowerCase(Locale.ROOT));
+                address, role, progress.match(), self || progress.isHeard(), self ? "" : failing ? "failing" : state);
     }
 }

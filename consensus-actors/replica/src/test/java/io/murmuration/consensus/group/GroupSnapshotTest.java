@@ -12,8 +12,10 @@ import io.murmuration.consensus.session.SessionTable;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class GroupSnapshotTest {
@@ -36,6 +38,31 @@ class GroupSnapshotTest {
             assertThat(other.address(1)).isEqualTo(Node.address(1));
             assertThat(other.sessions().isOpen(SESSION)).isTrue();
         }
+    }
+
+    /** The last voters of a transient cluster wait for as long as the status says "snapshot". */
+    @Test
+    void theStatusTellsASnapshotThatKeepsFailingFromOneThatIsUnderWay() {
+        Cluster cluster = new Cluster(3, 3, Cluster.limits(5, 4));
+        Node leader = cluster.leader();
+        long behind = leader.id % 3 + 1;
+        cluster.cutOff.add(behind);
+        for (int i = 0; i < 30; i++) {
+            cluster.add(leader, 1);
+        }
+        cluster.cutOff.clear();
+        Supplier<String> state = () -> leader.replica.status().replicas().stream()
+                .filter(each -> each.address().replica() == behind)
+                .findFirst()
+                .orElseThrow()
+                .state();
+        List<String> seen = new ArrayList<>();
+        cluster.node(behind).refusesSnapshots = 4;
+        cluster.node(behind).atSnapshot = () -> seen.add(state.get());
+
+        cluster.ticksUntil(() -> seen.size() == 5 && state.get().equals("replicate"));
+
+        assertThat(seen).containsExactly("snapshot", "snapshot", "snapshot", "failing", "failing");
     }
 
     @Test

@@ -52,6 +52,11 @@ final class Node implements GroupEffects {
 
     private @Nullable SnapshotMeta stalledSnapshot;
 
+    /** How many of the next snapshots of a leader do not arrive. */
+    int refusesSnapshots;
+
+    Runnable atSnapshot = () -> {};
+
     /** Whether its own snapshots leave the log as it is. */
     boolean keepsLog;
     /** Whether writes and snapshots stall. */
@@ -255,7 +260,10 @@ final class Node implements GroupEffects {
 
     /** Receives a complete snapshot of another replica. */
     void install(InstallSnapshot install, Node from) {
-        List<byte[]> content = from.snapshots.get(install.snapshot().index());
+        atSnapshot.run();
+        List<byte[]> content = refusesSnapshots-- > 0
+                ? null
+                : from.snapshots.get(install.snapshot().index());
         if (content != null) {
             snapshots.put(install.snapshot().index(), content);
             arrived.add(install.snapshot());
