@@ -1,5 +1,7 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.actor.typed.PostStop;
+import akka.actor.typed.Signal;
 import io.murmuration.consensus.internal.client.RunningCode;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,23 +12,39 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class BusyThreads {
 
-    /** With whether each was interrupted. */
-    private final Map<Thread, Boolean> threads = new ConcurrentHashMap<>();
+    private enum State {
+        RUNS,
+        SPARED,
+        INTERRUPTED
+    }
+
+    private final Map<Thread, State> threads = new ConcurrentHashMap<>();
+    private volatile boolean halting;
 
     /** The current thread begins to run such code. */
     void enter() {
-        threads.put(Thread.currentThread(), false);
+        threads.put(Thread.currentThread(), State.RUNS);
+    }
+
+    /** Does the same for the code that handles a signal. */
+    void enter(Signal signal) {
+        threads.put(Thread.currentThread(), halting && signal instanceof PostStop ? State.SPARED : State.RUNS);
+    }
+
+    /** The actors are stopped now. A {@link PostStop} that begins later is not interrupted. */
+    void halting() {
+        halting = true;
     }
 
     /** Returns whether {@link #interrupt} has reached the code that the current thread runs. */
     boolean wasInterrupted() {
         // Unlike a plain read, this waits for an interrupt that is under way.
-        return Boolean.TRUE.equals(threads.computeIfPresent(Thread.currentThread(), (thread, was) -> was));
+        return threads.computeIfPresent(Thread.currentThread(), (thread, state) -> state) == State.INTERRUPTED;
     }
 
     /** The code of the current thread has ended. */
     void leave() {
-        if (Boolean.TRUE.equals(threads.remove(Thread.currentThread()))) {
+        if (threads.remove(Thread.currentThread()) == State.INTERRUPTED) {
             Thread.interrupted();
         }
     }
@@ -36,11 +54,11 @@ final class BusyThreads {
         for (Thread busy : threads.keySet()) {
             // The thread cannot leave while its entry is computed.
             threads.computeIfPresent(busy, (thread, before) -> {
-                if (RunningCode.endsThisNode(thread)) {
+                if (before == State.SPARED || RunningCode.endsThisNode(thread)) {
                     return before;
                 }
                 thread.interrupt();
-                return true;
+                return State.INTERRUPTED;
             });
         }
     }

@@ -147,7 +147,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-        run.busy().enter();
+        run.busy().enter(signal);
         try {
             return signal instanceof Terminated && !run.leadership().isValid()
                     ? expired()

@@ -38,6 +38,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     @Override
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
+        busy.enter();
         return run(context, () -> target.start(context));
     }
 
@@ -45,6 +46,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (leadership.isValid()) {
+            busy.enter();
             return run(context, () -> target.apply(context, message));
         }
         rejected.run();
@@ -57,14 +59,18 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-        return signal instanceof Terminated && !leadership.isValid()
-                ? Behaviors.stopped()
-                : run(context, () -> target.apply(context, signal));
+        if (signal instanceof Terminated && !leadership.isValid()) {
+            return Behaviors.stopped();
+        }
+        busy.enter(signal);
+        return run(context, () -> target.apply(context, signal));
     }
 
-    /** Akka would pass an {@link InterruptedException} on to the thread of its dispatcher. */
+    /**
+     * Runs the code for which the thread has entered {@link #busy}, and leaves. Akka would pass an
+     * {@link InterruptedException} on to the thread of its dispatcher.
+     */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
-        busy.enter();
         try {
             return code.get();
         } catch (Exception e) {

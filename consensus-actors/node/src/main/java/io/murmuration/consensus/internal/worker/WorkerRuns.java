@@ -54,6 +54,7 @@ final class WorkerRuns {
 
     /** Stops all runs, and interrupts those that are in a message. They handle no further one. */
     void interrupt() {
+        busy.halting();
         List<CompletableFuture<Void>> halts = new ArrayList<>();
         synchronized (this) {
             for (Parent parent : parents.values()) {
