@@ -227,12 +227,16 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
     private Behavior<Object> onReport() {
         long count = lost;
         String reason = why;
-        elsewhere(() -> {
-            LOG.warn("messages dropped: worker={} count={} reason={}", plan.worker(), count, reason);
-            ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Dropped(plan.worker(), count, reason));
-        });
+        elsewhere(() -> report(count, reason));
         lost = 0;
         return this;
+    }
+
+    private void report(long count, String reason) {
+        if (count > 0) {
+            LOG.warn("messages dropped: worker={} count={} reason={}", plan.worker(), count, reason);
+            ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Dropped(plan.worker(), count, reason));
+        }
     }
 
     /** Runs work on Akka's default dispatcher, after all that was given before. */
@@ -245,6 +249,9 @@ final class SingletonProxyActor<M> extends AbstractBehavior<Object> {
         if (queue != null) {
             queue.close();
         }
+        // Not elsewhere: the process may end before another thread has reported it.
+        report(lost, why);
+        report(buffer.clear(), "this node has stopped while they waited for the worker");
         return this;
     }
 
