@@ -359,11 +359,12 @@ public final class Coordination implements Extension {
         CompletionStage<Done> running = handedOver;
         if (running == null) {
             StoreStop<Done> stop = new StoreStop<>(store.timing(), silenceOfStop());
-            running = stop.await(AskPattern.<CoordinationActor.Command, Done>ask(
-                    node,
-                    replyTo -> new CoordinationActor.Stop(replyTo, stop::moved),
-                    StoreStop.LONGEST,
-                    system.scheduler()));
+            running = stop.await(workers.holdBack()
+                    .thenCompose(held -> AskPattern.<CoordinationActor.Command, Done>ask(
+                            node,
+                            replyTo -> new CoordinationActor.Stop(replyTo, stop::moved),
+                            StoreStop.LONGEST,
+                            system.scheduler())));
             handedOver = running;
         }
         return running;

@@ -55,6 +55,7 @@ class BusyActorsTest {
         node = TestNode.joined("node", """
                 murmuration.consensus { role = client, shutdown.timeout = 8 s, client.candidate-ttl = 30 s }
                 akka.actor.default-dispatcher.fork-join-executor { parallelism-min = 4, parallelism-max = 4 }
+                akka.coordinated-shutdown.phases.murmuration-workers-stop.timeout = 8 s
                 """, List.of(other));
         get(node.coordination.start());
     }
@@ -166,6 +167,40 @@ class BusyActorsTest {
         fromOther.tell("the next one");
         get(other.coordination.leases().revoke(slot.session()));
         assertThat(List.of(next(), next())).containsExactlyInAnyOrder("starts at other", "the next one at other");
+    }
+
+    @Test
+    void theSuccessorAlsoWaitsIfOtherCodeUsesUpTheTimeOfTheShutdown() throws InterruptedException {
+        worker(node, "second").tell("is deaf");
+        assertThat(List.of(next(), next())).containsExactly("starts at node", "is deaf at node");
+        Thread locking = new Thread(() -> {
+            try {
+                node.coordination.locked("stuck", Duration.ofMinutes(1), grant -> {
+                    seen.add("locked");
+                    mayEnd.acquireUninterruptibly();
+                });
+            } catch (Exception e) {
+                // Its node has stopped.
+            }
+        });
+        locking.start();
+        assertThat(next()).isEqualTo("locked");
+
+        node.leave();
+
+        assertThat(holder(WorkerNames.singleton("second")).priority()).isEqualTo(WorkerLocation.STAND_IN);
+    }
+
+    @Test
+    void theSuccessorAlsoWaitsIfTheShutdownComesDuringALongerStop() throws InterruptedException {
+        worker(node, "patient").tell("is deaf");
+        assertThat(List.of(next(), next())).containsExactly("starts at node", "is deaf at node");
+        CompletionStage<?> stopped = node.coordination.stopWorkers(Duration.ofHours(1));
+
+        node.leave();
+
+        assertThat(stopped.toCompletableFuture()).isNotDone();
+        assertThat(holder(WorkerNames.singleton("patient")).priority()).isEqualTo(WorkerLocation.STAND_IN);
     }
 
     private static LockEntry holder(String election) {

@@ -504,16 +504,16 @@ public final class Workers {
     public CompletionStage<Done> close(Limits limits) {
         code.close();
         return code.finish(limits.undisturbed(), limits.patience(), timing(), () -> {})
-                .thenCompose(running -> holdBack());
+                .thenApply(running -> Done.getInstance());
     }
 
     /** Holds back the successors of actors that still run, as this node's sessions end now. */
-    private CompletionStage<Done> holdBack() {
+    public CompletionStage<Done> holdBack() {
         List<String> stuck = allRuns().stream()
                 .filter(each -> each.awaited() > 0)
                 .map(each -> each.stats().name())
                 .toList();
-        if (stuck.isEmpty()) {
+        if (stuck.isEmpty() || !stopping) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
         return within(STANDING_IN, new StandIns(electionContext).add(stuck).toCompletableFuture())
