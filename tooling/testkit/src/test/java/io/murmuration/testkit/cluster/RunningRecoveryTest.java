@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.Delivery;
+import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Session;
 import io.murmuration.consensus.SingletonWorker;
@@ -201,6 +202,61 @@ class RunningRecoveryTest {
                                             at(cluster, client).admin().status()))
                                     .size()
                             == 3);
+        }
+    }
+
+    @Test
+    void aRunningSubscriptionIsToldOfMessagesThatTheRecoveryHasLost() {
+        try (Cluster cluster =
+                Cluster.start(new ClusterSettings(7, 1, "murmuration.consensus { transient = on, expect = 3 }"))) {
+            put(cluster, 1, "kept");
+            cluster.time().advance(Duration.ofSeconds(10));
+            GroupStatus before = cluster.await(at(cluster, 1).admin().status());
+            List<String> holders = before.replicas().stream()
+                    .map(each -> each.address().node())
+                    .toList();
+            List<String> voters =
+                    Survey.votersOf(before).stream().map(ReplicaAddress::node).toList();
+            Node app = cluster.nodes().stream()
+                    .filter(node -> !holders.contains(node.name()))
+                    .findFirst()
+                    .orElseThrow();
+            DurableTopic used = app.coordination().topic("used").withExecutor(Runnable::run);
+            List<String> calls = new CopyOnWriteArrayList<>();
+            used.subscribe(DurableTopic.Start.oldest(), new DurableTopic.Listener() {
+                @Override
+                public void onMessage(DurableTopic.Message message) {
+                    calls.add(message.text());
+                }
+
+                @Override
+                public void onRestored(long position, long next) {
+                    calls.add("restored");
+                }
+            });
+            cluster.await(used.publish("kept"));
+            cluster.time().advance(Duration.ofSeconds(1));
+            List<Node> learners = cluster.nodes().stream()
+                    .filter(node -> holders.contains(node.name()) && !voters.contains(node.name()))
+                    .toList();
+            learners.forEach(cluster.faults()::crash);
+            cluster.await(used.publish("lost"));
+            cluster.await("it arrives", () -> calls.contains("lost"));
+            crash(
+                    cluster,
+                    cluster.nodes().stream()
+                            .filter(node -> voters.contains(node.name()))
+                            .mapToInt(Node::number)
+                            .toArray());
+            learners.forEach(cluster.faults()::restart);
+            cluster.time().advance(Duration.ofSeconds(4));
+
+            int survivor = learners.get(0).number();
+            recover(cluster, survivor);
+            cluster.await(at(cluster, survivor).topic("used").publish("new"));
+            cluster.time().advance(Duration.ofSeconds(15));
+
+            assertThat(calls).containsExactly("kept", "lost", "restored", "new");
         }
     }
 

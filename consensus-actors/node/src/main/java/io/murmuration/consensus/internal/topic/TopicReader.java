@@ -8,6 +8,7 @@ import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.internal.client.GroupClient;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,9 @@ final class TopicReader {
 
     /** The position of the newest message that was buffered. */
     private long fetched;
+
+    /** A position that it has fetched, and that a recovery of the store has lost; else -1. */
+    private volatile long lost = -1;
 
     /** Whether a read is in progress or scheduled. */
     private boolean reading = true;
@@ -101,7 +105,7 @@ final class TopicReader {
                 throw CoordinationException.refused(
                         Reason.MALFORMED,
                         "topic '" + store.keys().topic() + "' has position " + message.position() + " after " + fetched
-                                + ": its keys were changed by hand; subscribe again");
+                                + ": the store was recovered, or its keys were changed by hand; subscribe again");
             }
             add(message);
         }
@@ -148,14 +152,25 @@ final class TopicReader {
             reading = true;
             position = fetched;
         }
-        store.pageAfter(position).whenComplete((page, failure) -> {
-            if (page != null) {
-                accept(position, page);
-            } else {
-                onFailure.accept(GroupClient.reasonOf(failure));
-                store.kv().timing().again(RETRY, this::readAgain);
-            }
-        });
+        store.pageAfter(position)
+                .thenCompose(page -> noteIfLost(position).thenApply(noted -> page))
+                .whenComplete((page, failure) -> {
+                    if (page != null) {
+                        accept(position, page);
+                    } else {
+                        onFailure.accept(GroupClient.reasonOf(failure));
+                        store.kv().timing().again(RETRY, this::readAgain);
+                    }
+                });
+    }
+
+    private CompletionStage<Void> noteIfLost(long position) {
+        return store.hasLost(position).thenAccept(isLost -> lost = isLost ? position : -1);
+    }
+
+    /** Returns whether a recovery has lost this position, and no later message was deleted. */
+    boolean isLost(long position) {
+        return position == lost;
     }
 
     synchronized void close() {

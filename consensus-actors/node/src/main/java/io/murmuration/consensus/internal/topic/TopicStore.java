@@ -252,6 +252,14 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                 .thenApply(found -> found.first().isPresent());
     }
 
+    /** Says whether this position is missing while an older one is kept: a recovery has lost it. */
+    CompletionStage<Boolean> hasLost(long position) {
+        return read(new Op.Range(TopicKeys.upTo(keys.sizes(), position), 0, 1, true, false, true))
+                .thenApply(found -> found.first()
+                        .filter(size -> TopicKeys.position(size.key()) < position)
+                        .isPresent());
+    }
+
     CompletionStage<Problem> problem(String subscriber) {
         return read(Op.Range.of(keys.problem(subscriber)))
                 .thenApply(found -> found.first()

@@ -377,7 +377,9 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
             }
             reach(message.position());
             reader.remove();
-        } else if (message.position() == afterRestore || TopicKeys.isJumpOfRestore(position, message.position())) {
+        } else if (message.position() == afterRestore
+                || reader.isLost(position)
+                || TopicKeys.isJumpOfRestore(position, message.position())) {
             listener.onRestored(position, message.position());
             LOG.warn(
                     "subscriber goes on after a restore of the store, which has lost what was published"
