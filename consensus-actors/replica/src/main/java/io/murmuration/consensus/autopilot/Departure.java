@@ -91,8 +91,8 @@ public final class Departure {
     }
 
     /**
-     * Begins the patience anew if all voters leave, and an heir of this one is getting the state.
-     * This is for a group that no backup would save. Returns whether so.
+     * Restarts the time limit if all voters leave while this voter's heir receives the state. Only
+     * a group without backups needs this. Returns whether it has restarted the limit.
      *
      * @param replicas of the leader's status
      */

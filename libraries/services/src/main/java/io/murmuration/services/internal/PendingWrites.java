@@ -49,7 +49,7 @@ final class PendingWrites {
     /** The pending keys whose brief value is written, or on its way. */
     private final Set<Bytes> briefed = new HashSet<>();
 
-    /** What goes ahead after a refusal. They do not mix, as a brief value may be refused too. */
+    /** After a refusal, deletions go first and alone, as the store may refuse brief values. */
     private final Queue<Bytes> deletions = new ArrayDeque<>();
 
     private final Queue<Bytes> briefs = new ArrayDeque<>();

@@ -448,7 +448,7 @@ public final class Registry {
 
     /** Tells a problem once, until it is over or another. */
     private void problem(String reason) {
-        // That of a full store has its size, which changes.
+        // The reason for a full store names the store's size, which changes.
         String kind = reason.replaceAll("[0-9]+", "");
         if (!kind.equals(problem)) {
             effects.problem(reason);

@@ -120,7 +120,7 @@ public final class Unlinking {
         return now - since.computeIfAbsent(state.site(), first -> now) >= (wasMine ? SOON : ABANDONED).toNanos();
     }
 
-    /** Removes a copy. It is marked as not complete first, so nobody takes a rest for all. */
+    /** Marks a copy as incomplete, so that readers refuse it, and then removes it. */
     private static CompletionStage<Void> withdraw(Kv kv, SiteState state, long revision) {
         Bytes key = SiteKeys.state(state.site());
         SiteState going =

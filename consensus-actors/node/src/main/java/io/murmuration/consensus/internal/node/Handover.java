@@ -94,7 +94,7 @@ final class Handover {
         return outcome;
     }
 
-    /** Does the same, and runs {@code extended} whenever the patience begins anew. */
+    /** Waits likewise, and runs {@code extended} whenever the time limit restarts. */
     CompletableFuture<Outcome> await(Runnable extended) {
         progress = extended;
         return await();

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Keeps other nodes from starting the actors that this node could not stop. Its session ends with
- * the node, but their threads end only with the process. So a candidate that runs nothing, under a
- * lease that nobody renews, gets each of their elections next.
+ * the node, but their threads end only with the process. So the node enters a candidate that runs
+ * nothing into each of their elections. That candidate leads next, until its lease expires.
  */
 final class StandIns {
 

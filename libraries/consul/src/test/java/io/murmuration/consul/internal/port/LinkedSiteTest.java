@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the port says about the copy of another site. */
+/** Tests the port's answers to requests for the copy of a linked site. */
 @Tag("slow")
 class LinkedSiteTest {
 
