@@ -17,9 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /**
- * An index for each subject of answers, and the queries that wait for it to rise. An index is the
- * revision of the subject's last change. A member's death changes answers without a revision, and
- * raises their indexes by one.
+ * An index for each subject of answers, and the queries that wait for it to rise.
+ *
+ * <p>An even index is twice the revision of the subject's last change. A member's death changes
+ * answers without a revision, and gives them the next odd index. So a client that comes from
+ * another node, or from before a restart, never has the index of a revision that it has not seen.
  */
 public final class Indexes {
     /**
@@ -67,7 +69,7 @@ public final class Indexes {
 
     /** The catalogue was first read at this revision, so it may have changed until then. */
     void begin(long revision) {
-        others = Math.max(others, revision);
+        others = Math.max(others, 2 * revision);
         isFirst = true;
     }
 
@@ -75,7 +77,7 @@ public final class Indexes {
     void raise(Collection<String> subjects, long revision, Predicate<String> exists) {
         List<Runnable> woken = new ArrayList<>();
         for (String subject : subjects) {
-            indexes.put(subject, isFirst ? others : Math.max(of(subject) + 1, revision));
+            indexes.put(subject, isFirst ? others : Math.max((of(subject) + 1) | 1, 2 * revision));
             gone.remove(subject);
             if (!exists.test(subject)) {
                 gone.add(subject);

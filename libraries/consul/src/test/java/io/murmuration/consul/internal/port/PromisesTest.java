@@ -177,6 +177,8 @@ class PromisesTest {
 
     @Test
     void aQueryLearnsOfTheLastChangeBeforeItsNodeReturned() {
+        // The port reads the empty store first, so the registration is the first revision.
+        one.get("catalog/services");
         Registration java = services.register(ServiceDefinition.of("java", 1));
         cluster.await(java.registered());
         long index = one.get("health/service/java?consistent").index();
