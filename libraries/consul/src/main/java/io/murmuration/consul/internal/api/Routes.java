@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /** Finds the route of a request, and refuses what the port does not have. For the port's thread. */
 public final class Routes {
@@ -127,19 +126,21 @@ public final class Routes {
                 throw Refusal.unsupported("the parameter " + parameter, "select by tag, or in the client");
             }
         }
-        if (Stream.of(
-                        request.text("ns"),
-                        request.text("partition"),
-                        request.header("X-Consul-Namespace"),
-                        request.header("X-Consul-Partition"))
-                .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {
-            throw Refusal.unsupported("namespaces and partitions", "");
-        }
+        requireDefault(request.text("ns"));
+        requireDefault(request.text("partition"));
+        requireDefault(request.header("X-Consul-Namespace"));
+        requireDefault(request.header("X-Consul-Partition"));
         Refusal.require(
                 !request.has("stale") || !request.has("consistent"),
                 "Cannot specify ?stale with ?consistent, conflicting semantics.");
         // Both refuse a bad value, also where the route does not wait.
         var unusedIndex = request.index();
         var unusedWait = request.patience(false);
+    }
+
+    private static void requireDefault(String name) {
+        if (!name.isEmpty() && !name.equals("default")) {
+            throw Refusal.unsupported("namespaces and partitions", "");
+        }
     }
 }

@@ -77,7 +77,7 @@ public record Request(
     /** Returns the index of the answer that the client has; 0 if it does not want to wait. */
     public long index() {
         // The hash of an answer about a single instance is its index. Any other one is out of date.
-        String name = HASH.matcher(text("hash")).matches() ? "hash" : "index";
+        String name = has("hash") && HASH.matcher(text("hash")).matches() ? "hash" : "index";
         long index = text(name).isEmpty() ? 0 : number(name);
         return index < 0 ? Long.MAX_VALUE : index;
     }

@@ -20,6 +20,9 @@ final class UncleanPaths {
      * @param path with its escapes, as is the query
      */
     static Optional<Answer> answer(String method, String path, String query) {
+        if (path.startsWith("/v1/") && !path.contains("//") && !path.contains("/.") && !path.equals("/v1/kv")) {
+            return Optional.empty();
+        }
         String clean = clean(path);
         if (clean.equals(path) || !clean.startsWith("/v1/")) {
             return Optional.empty();

@@ -89,16 +89,18 @@ public final class Senders implements AutoCloseable {
      * its own.
      */
     private static void refuseWebPages(Request request) {
-        String host = request.header("Host").replaceFirst(":\\d+$", "");
-        boolean isNamed =
-                !host.equals("localhost") && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
         boolean writes = !request.method().equals("GET");
         String agent = request.header("User-Agent");
         boolean isBrowser = agent.startsWith("Mozilla/") && !agent.contains("PowerShell");
-        if (writes ? isBrowser || !request.header("Origin").isEmpty() : isBrowser && isNamed) {
+        if (writes ? isBrowser || !request.header("Origin").isEmpty() : isBrowser && hasHostName(request)) {
             throw new Refusal(
                     403, "Permission denied: without keys a browser may only read, at localhost or an IP address");
         }
+    }
+
+    private static boolean hasHostName(Request request) {
+        String host = request.header("Host").replaceFirst(":\\d+$", "");
+        return !host.equals("localhost") && !NetUtil.isValidIpV4Address(host) && !NetUtil.isValidIpV6Address(host);
     }
 
     private static String tokenOf(Request request) {
