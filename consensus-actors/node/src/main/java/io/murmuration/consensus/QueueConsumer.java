@@ -153,28 +153,34 @@ public final class QueueConsumer implements AutoCloseable {
      * Takes no further items, and waits for the tasks that run, if there are any. Items that were
      * not settled are ready for other consumers again, as if never delivered.
      *
-     * @return completed when the cluster has removed the consumer
+     * <p>A task of this consumer, or a callback of this node, may call this and does not wait. The
+     * tasks that run keep their items until they have returned.
+     *
+     * @return completed when the cluster has removed the consumer; at once for one of its own
+     *     tasks, which would wait for itself
      */
     public CompletionStage<Void> stop() {
-        if (threads != null) {
-            threads.close();
-        }
         closed = true;
-        client.run(() -> {
-            ConsumerCall open = call;
-            if (open != null) {
-                open.close();
-            }
-        });
-        return ended;
+        if (threads == null) {
+            withCall(ConsumerCall::close);
+            return ended;
+        }
+        threads.close().thenRun(() -> withCall(ConsumerCall::close));
+        withCall(ConsumerCall::drain);
+        threads.await();
+        return threads.runsThisThread() ? CompletableFuture.completedStage(null) : ended;
     }
 
     /** Gets no further item once it has settled one. */
     void takeNoMore() {
+        withCall(ConsumerCall::takeNoMore);
+    }
+
+    private void withCall(Consumer<ConsumerCall> action) {
         client.run(() -> {
             ConsumerCall open = call;
             if (open != null) {
-                open.takeNoMore();
+                action.accept(open);
             }
         });
     }

@@ -26,6 +26,7 @@ import io.murmuration.consensus.queue.QueuedItem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -295,5 +296,52 @@ class QueueTest {
                 .hasMessage("the prefetch of a consumer is 0: choose 1 to 1000");
         assertThatThrownBy(() -> coordination.queue("a#b")).hasMessageContaining("must not contain #");
         assertThat(get(coordination.queues())).extracting(QueueCounts::name).doesNotContain("limits");
+    }
+
+    @Test
+    void aTaskMayStopItsConsumerAndAllRunningTasksKeepTheirItems() {
+        Queue queue = coordination.queue("stopped-by-task");
+        get(queue.put(QueueItem.of("other"), QueueItem.of("stop")));
+        CompletableFuture<QueueConsumer> consumer = new CompletableFuture<>();
+        CountDownLatch bothRun = new CountDownLatch(2);
+        CountDownLatch stopped = new CountDownLatch(1);
+        consumer.complete(queue.work(2, item -> {
+            bothRun.countDown();
+            bothRun.await();
+            if (item.text().equals("stop")) {
+                consumer.get().stop().toCompletableFuture().join();
+                stopped.countDown();
+            }
+            stopped.await();
+        }));
+
+        TestNode.await(queue::counts, counts -> stopped.getCount() == 0 && counts.consumers() == 0);
+
+        assertThat(get(queue.counts())).isEqualTo(new QueueCounts("stopped-by-task", 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void aConsumerThatWaitsForItsLastTaskLeavesOtherItemsToOthers() {
+        Queue queue = coordination.queue("closing");
+        CompletableFuture<Boolean> runs = new CompletableFuture<>();
+        CountDownLatch mayEnd = new CountDownLatch(1);
+        QueueConsumer consumer = queue.work(4, item -> {
+            runs.complete(true);
+            mayEnd.await();
+        });
+        get(queue.put("long"));
+        get(runs);
+        Thread closing = new Thread(consumer::close);
+        closing.start();
+        try {
+            TestNode.await(queue::counts, counts -> closing.getState() == Thread.State.WAITING);
+
+            get(queue.put(items("later", 5)));
+
+            TestNode.await(queue::counts, new QueueCounts("closing", 5, 0, 1, 0, 1)::equals);
+        } finally {
+            mayEnd.countDown();
+        }
+        TestNode.await(queue::counts, new QueueCounts("closing", 5, 0, 0, 0, 0)::equals);
     }
 }

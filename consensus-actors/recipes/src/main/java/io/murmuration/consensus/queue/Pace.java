@@ -72,7 +72,7 @@ final class Pace {
         untold = true;
     }
 
-    /** A thread is free again whose item was lost. */
+    /** The cluster has to be told again, as when a thread is free whose item was lost. */
     void changed() {
         untold = true;
     }

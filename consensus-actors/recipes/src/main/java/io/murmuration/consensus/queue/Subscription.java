@@ -115,6 +115,13 @@ public final class Subscription {
     private boolean waking;
     private boolean hasSettled;
     private boolean last;
+
+    /** Whether its threads begin no further item. */
+    private boolean draining;
+
+    /** Whether the cluster has confirmed that it gives no further item. */
+    private boolean getsNoMore;
+
     private boolean closing;
     private boolean over;
 
@@ -191,6 +198,10 @@ public final class Subscription {
                 pace.answered();
             }
             finished(resize.settlements(), answer);
+            if (draining && resize.prefetch() == 0) {
+                getsNoMore = true;
+                returnWaiting();
+            }
         } else {
             end(null);
             return;
@@ -301,7 +312,7 @@ public final class Subscription {
         }
         int busy = Math.min(late.size(), pace.threads());
         int threads = pace.threads() - busy;
-        int size = threads == 0 ? 0 : pace.size() - busy;
+        int size = threads == 0 || draining ? 0 : pace.size() - busy;
         return new QueueCommand.Resize(request.queue(), request.session(), consumer, threads, size, batch);
     }
 
@@ -340,6 +351,16 @@ public final class Subscription {
         last = true;
     }
 
+    /** Says that the threads begin no further item. Items that wait for them go to others. */
+    public void drain() {
+        if (pace != null && !draining) {
+            draining = true;
+            pace.changed();
+            next();
+            wakeIfAnyWaits();
+        }
+    }
+
     /** Gives items to others that wait while all threads are busy for long. */
     public void woken() {
         waking = false;
@@ -350,24 +371,32 @@ public final class Subscription {
         if (over || closing || pace == null || !pace.isUnderstood() || !anyWaits(pace)) {
             return;
         }
-        if (!hasSettled) {
+        if (getsNoMore) {
+            returnWaiting();
+            next();
+        } else if (!hasSettled && !draining) {
             pace.slowDown();
-            for (Claim claim : effects.takeBack()) {
-                Held held = claims.get(claim);
-                if (held != null) {
-                    held.ends = true;
-                    waiting.add(new Settlement(claim, Action.RETURN, 0));
-                }
-                late.remove(claim);
-            }
+            returnWaiting();
             next();
         }
         wakeIfAnyWaits();
     }
 
+    private void returnWaiting() {
+        for (Claim claim : effects.takeBack()) {
+            Held held = claims.get(claim);
+            if (held != null && pace != null) {
+                held.ends = true;
+                waiting.add(new Settlement(claim, Action.RETURN, 0));
+                pace.changed();
+            }
+            late.remove(claim);
+        }
+    }
+
     private boolean anyWaits(Pace known) {
         long unsettled = claims.values().stream().filter(held -> !held.ends).count();
-        return unsettled + late.size() > known.threads();
+        return unsettled + late.size() > (draining ? 0 : known.threads());
     }
 
     private void wakeIfAnyWaits() {

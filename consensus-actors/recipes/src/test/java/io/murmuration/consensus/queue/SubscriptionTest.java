@@ -27,7 +27,8 @@ class SubscriptionTest {
 
     private final List<Claim> delivered = new ArrayList<>();
     private final List<QueueCommand> sent = new ArrayList<>();
-    private final Subscription subscription =
+    private final List<Claim> notBegun = new ArrayList<>();
+    private Subscription subscription =
             new Subscription(new QueueCommand.Subscribe("mail", 1, 1, 1_000_000_000, 5, "a"), new Recorded());
 
     private void watched(long revision, @Nullable Bytes value) {
@@ -71,7 +72,29 @@ class SubscriptionTest {
         assertThat(sent).last().isEqualTo(new QueueCommand.Resize("mail", 1, CONSUMER, 1, 0, List.of(done)));
     }
 
+    @Test
+    void aConsumerThatDrainsReturnsAnItemThatWasOnItsWay() {
+        subscription = Subscription.withThreads(
+                2, new QueueCommand.Subscribe("mail", 1, 2, 1_000_000_000, 5, "a"), new Recorded());
+        subscription.start();
+        subscription.drain();
+        subscription.answered(new Answer(CONSUMER, List.of()));
+        subscription.answered(new Answer(0, List.of()));
+        watched(8, ITEM);
+        notBegun.add(CLAIM);
+
+        subscription.woken();
+
+        Settlement back = new Settlement(CLAIM, Action.RETURN, 0);
+        assertThat(sent).last().isEqualTo(new QueueCommand.Resize("mail", 1, CONSUMER, 2, 0, List.of(back)));
+    }
+
     private final class Recorded implements Subscription.Effects {
+
+        @Override
+        public List<Claim> takeBack() {
+            return notBegun;
+        }
 
         @Override
         public void delivered(Claim claim, QueuedItem item) {

@@ -80,6 +80,11 @@ public final class ConsumerCall implements Subscription.Effects {
         subscription.takeNoMore();
     }
 
+    /** Keeps only the items whose tasks run. */
+    public void drain() {
+        subscription.drain();
+    }
+
     /** Removes the consumer. */
     public void close() {
         requests.run(subscription::close);

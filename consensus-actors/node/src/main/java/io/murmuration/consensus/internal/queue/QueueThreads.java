@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,8 @@ public final class QueueThreads {
     private final LinkedBlockingQueue<Optional<Delivery>> waiting = new LinkedBlockingQueue<>();
 
     private final List<Thread> threads = new ArrayList<>();
+    private final AtomicInteger finished = new AtomicInteger();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean closed;
 
     /**
@@ -79,9 +83,19 @@ public final class QueueThreads {
     }
 
     private void run() {
+        try {
+            workUntilClosed();
+        } finally {
+            if (finished.incrementAndGet() == threads.size()) {
+                ended.complete(null);
+            }
+        }
+    }
+
+    private void workUntilClosed() {
         while (!closed) {
             try {
-                waiting.take().filter(item -> !closed).ifPresent(this::work);
+                waiting.take().ifPresent(this::work);
             } catch (InterruptedException closing) {
                 // The loop ends if it is closed. Otherwise the interrupt was for an earlier item.
             }
@@ -95,9 +109,10 @@ public final class QueueThreads {
             return;
         }
         Run run = new Run(Thread.currentThread());
-        RunningCode.Run noted = code.beginUnlessStopping(run::interrupt);
+        RunningCode.Run noted = closed ? null : code.beginUnlessStopping(run::interrupt);
         if (noted == null) {
-            // It is ready for others when the consumer has ended, which waits for the other tasks.
+            close();
+            add(item); // The consumer takes it back.
             return;
         }
         item.onLost(run::interrupt);
@@ -163,14 +178,26 @@ public final class QueueThreads {
         }
     }
 
+    /** Starts no further item. The result is completed when all tasks have returned. */
+    public CompletionStage<Void> close() {
+        if (!closed) {
+            closed = true;
+            wakeAll();
+        }
+        return ended;
+    }
+
+    /** Returns whether a task calls this. */
+    public boolean runsThisThread() {
+        return threads.contains(Thread.currentThread());
+    }
+
     /**
-     * Starts no further item, and waits for those that run. Does not wait on a thread that
-     * completes futures, which the tasks may need, nor on one of the threads itself.
+     * Waits for the tasks that run after {@link #close}. Does not wait on a thread that completes
+     * futures, which the tasks may need, nor on one of the threads itself.
      */
-    public void close() {
-        closed = true;
-        wakeAll();
-        if (EventLoop.runsThisThread() || threads.contains(Thread.currentThread())) {
+    public void await() {
+        if (EventLoop.runsThisThread() || runsThisThread()) {
             return;
         }
         boolean interrupted = false;
