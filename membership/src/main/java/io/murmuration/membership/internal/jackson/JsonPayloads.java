@@ -125,7 +125,13 @@ public final class JsonPayloads<T> {
                         "an object of " + value.getClass().getName() + " would arrive as " + arrives.getName()
                                 + ": name the subtypes with @JsonTypeInfo and @JsonSubTypes");
             }
-            sent.missingIn(write(copy, OutputStream.nullOutputStream())).ifPresent(lost -> {
+            WrittenClasses arrived = write(copy, OutputStream.nullOutputStream());
+            sent.keyMissingIn(arrived).ifPresent(key -> {
+                throw new IllegalArgumentException(
+                        "a map's key of " + key.getName() + " would arrive changed in " + type.getName()
+                                + ": declare the map with that class, and mark the key's text with @JsonValue");
+            });
+            sent.missingIn(arrived).ifPresent(lost -> {
                 throw new IllegalArgumentException("a " + lost.getName() + " would not arrive as such in "
                         + type.getName() + ": declare the field or element with that class, or name the subtypes"
                         + " with @JsonTypeInfo and @JsonSubTypes");

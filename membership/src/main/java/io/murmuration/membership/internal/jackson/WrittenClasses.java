@@ -5,18 +5,29 @@ import com.fasterxml.jackson.core.TreeNode;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts, by their class, the values that JSON alone does not bring back: objects other than maps,
  * and decimals that are no double. They arrive only where the declared type names their class.
+ * It also notes the keys of maps whose classes are the application's, as JSON has only their texts.
  */
 final class WrittenClasses extends JsonGeneratorDelegate {
 
     private final Map<Class<?>, Integer> counts = new LinkedHashMap<>();
+
+    private record Key(Class<?> type, String text) {}
+
+    /** The class of the keys, for each map whose keys are noted. */
+    private final IdentityHashMap<Object, Class<?>> keyTypes = new IdentityHashMap<>();
+
+    private final Set<Key> keys = new LinkedHashSet<>();
 
     WrittenClasses(JsonGenerator to) {
         super(to, false);
@@ -27,7 +38,36 @@ final class WrittenClasses extends JsonGeneratorDelegate {
         if (value != null && !(value instanceof Map || value instanceof Map.Entry || value instanceof TreeNode)) {
             counts.merge(value.getClass(), 1, Integer::sum);
         }
+        if (value instanceof Map<?, ?> map) {
+            map.keySet().stream()
+                    .filter(WrittenClasses::isOfApplication)
+                    .findFirst()
+                    .ifPresent(key -> keyTypes.put(map, key.getClass()));
+        }
         super.writeStartObject(value);
+    }
+
+    private static boolean isOfApplication(@Nullable Object key) {
+        return key != null
+                && !(key instanceof Enum)
+                && !key.getClass().getName().startsWith("java.");
+    }
+
+    @Override
+    public void writeFieldName(String name) throws IOException {
+        Class<?> type = keyTypes.get(getOutputContext().getCurrentValue());
+        if (type != null) {
+            keys.add(new Key(type, name));
+        }
+        super.writeFieldName(name);
+    }
+
+    /** Returns the class of a key that another one has not noted. */
+    Optional<Class<?>> keyMissingIn(WrittenClasses other) {
+        return keys.stream()
+                .filter(key -> !other.keys.contains(key))
+                .findFirst()
+                .map(Key::type);
     }
 
     @Override

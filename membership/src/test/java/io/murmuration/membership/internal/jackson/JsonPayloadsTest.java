@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -126,5 +127,23 @@ class JsonPayloadsTest {
         assertThat(arrived.due().getZone()).isEqualTo(due.getZone());
         assertThat(arrived.events()).containsExactlyElementsOf(events);
         assertThat(arrived.notes()).isEqualTo(Map.of("count", 1, "price", 1.1));
+    }
+
+    record Article(String name) {}
+
+    record Shelf(@JsonValue String name) {}
+
+    record Stock(Map<Article, Integer> articles, Map<Shelf, Integer> shelves) {}
+
+    @Test
+    void aKeyThatWouldArriveChangedIsRefused() {
+        JsonPayloads<Stock> json = new JsonPayloads<>(Stock.class);
+        Stock shelves = new Stock(Map.of(), Map.of(new Shelf("top"), 1, new Shelf("low"), 2));
+
+        assertThat(json.read(json.write(shelves))).isEqualTo(shelves);
+        assertThatThrownBy(() -> json.write(new Stock(Map.of(new Article("tea"), 1), Map.of())))
+                .hasMessageContaining("$Article would arrive changed");
+        assertThatThrownBy(() -> new JsonPayloads<>(Box.class).write(new Box<>(shelves.shelves())))
+                .hasMessageContaining("$Shelf would arrive changed");
     }
 }
