@@ -41,8 +41,8 @@ public record Problem(long position, int failures, String error) {
         return Bytes.of(position + " " + failures + " " + error);
     }
 
-    /** Returns whether an operator has skipped the message at this position. */
+    /** Returns whether an operator has skipped the message at this position, or a later one. */
     public boolean skips(long next) {
-        return failures == 0 && position == next;
+        return failures == 0 && position > 0 && position >= next;
     }
 }

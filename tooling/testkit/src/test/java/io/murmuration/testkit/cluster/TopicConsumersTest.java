@@ -275,4 +275,34 @@ class TopicConsumersTest {
 
         assertThat(handled).containsExactly("c");
     }
+
+    @Test
+    void aSkipOfDeletedMessagesAlsoHoldsForThoseThatWaitInMemory(Cluster cluster) {
+        DurableTopic topic = orders(cluster.node(1));
+        cluster.await(topic.publishAll(List.of(Bytes.of("poison"), Bytes.of("poison"), Bytes.of("tea"))));
+        topic.subscribe("billing", Start.oldest(), this::handle);
+        cluster.time().advance(Duration.ofSeconds(10));
+        cluster.await(topic.retain(1, 100));
+
+        assertThat(cluster.await(topic.skip("billing"))).hasValue(1);
+        assertThat(cluster.await(topic.skip("billing"))).hasValue(2);
+        cluster.time().advance(Duration.ofSeconds(5));
+
+        assertThat(handled).containsExactly("tea");
+    }
+
+    @Test
+    void aSkipReachesAllSubscriptionsOfTheName(Cluster cluster) {
+        DurableTopic topic = orders(cluster.node(1));
+        cluster.await(topic.publishAll(List.of(Bytes.of("poison"), Bytes.of("tea"))));
+        topic.subscribe("billing", Start.oldest(), this::handle);
+        cluster.time().advance(MOMENT.dividedBy(2));
+        topic.subscribe("billing", Start.oldest(), this::handle);
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        assertThat(cluster.await(topic.skip("billing"))).hasValue(1);
+        cluster.time().advance(MOMENT.multipliedBy(2));
+
+        assertThat(handled).containsExactly("tea", "tea");
+    }
 }

@@ -279,8 +279,21 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                 new Txn(List.of(hasPassed), List.of(), List.of(Op.put(keys.problem(subscriber), problem.encode()))));
     }
 
-    CompletionStage<Long> solved(String subscriber) {
-        return kv.delete(KeyRange.single(keys.problem(subscriber)));
+    /** Deletes a problem. The mark of a skip stays, as a subscription may not have seen it yet. */
+    void solved(String subscriber) {
+        Bytes key = keys.problem(subscriber);
+        read(Op.Range.of(key))
+                .thenAccept(found -> found.first().ifPresent(entry -> {
+                    Problem problem = Problem.decode(entry.value());
+                    Op change = problem.failures() == 0
+                            ? markSkipped(subscriber, problem.position())
+                            : new Op.Delete(KeyRange.single(key), false);
+                    kv.commit(Txn.onlyIf(Compare.unchangedSince(key, entry.modRevision()), change));
+                }));
+    }
+
+    private Op markSkipped(String subscriber, long position) {
+        return Op.put(keys.problem(subscriber), new Problem(position, 0, Problem.SKIPPED).encode());
     }
 
     /**
@@ -288,25 +301,37 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
      * one.
      */
     public CompletionStage<OptionalLong> skip(String subscriber) {
-        Bytes key = keys.subscriber(subscriber);
+        keys.subscriber(subscriber);
         return problem(subscriber).thenCompose(problem -> {
             if (problem.failures() == 0) {
-                return skipMissed(key);
+                return skipMissed(subscriber);
             }
-            Bytes digits = TopicKeys.digits(problem.position());
-            Compare isBefore =
-                    new Compare(KeyRange.single(key), Compare.Target.VALUE, Compare.Relation.LESS, 0, digits);
-            Op mark = Op.put(keys.problem(subscriber), new Problem(problem.position(), 0, Problem.SKIPPED).encode());
-            return kv.commit(new Txn(List.of(isBefore), List.of(Op.put(key, digits), mark), List.of()))
+            return skipTo(subscriber, problem.position())
                     .thenCompose(done -> done.succeeded()
                             ? CompletableFuture.completedStage(OptionalLong.of(problem.position()))
-                            : skipMissed(key));
+                            : skipMissed(subscriber));
         });
     }
 
+    /** A running subscription learns of it by the mark: it may have the messages in its memory. */
+    private CompletionStage<TxnResult> skipTo(String subscriber, long position) {
+        Bytes key = keys.subscriber(subscriber);
+        List<Op> both = List.of(Op.put(key, TopicKeys.digits(position)), markSkipped(subscriber, position));
+        return kv.commit(new Txn(List.of(isBefore(key, position)), both, List.of()));
+    }
+
+    private static Compare isBefore(Bytes subscriber, long position) {
+        return new Compare(
+                KeyRange.single(subscriber),
+                Compare.Target.VALUE,
+                Compare.Relation.LESS,
+                0,
+                TopicKeys.digits(position));
+    }
+
     /** Moves a subscriber past the messages that are no longer kept. */
-    private CompletionStage<OptionalLong> skipMissed(Bytes subscriber) {
-        return position(subscriber)
+    private CompletionStage<OptionalLong> skipMissed(String subscriber) {
+        return position(keys.subscriber(subscriber))
                 .thenCombine(status(), (stored, topic) -> {
                     long last = topic.first() - 1;
                     boolean misses =
@@ -315,7 +340,7 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                 })
                 .thenCompose(last -> last.isEmpty()
                         ? CompletableFuture.completedStage(last)
-                        : advance(subscriber, last.getAsLong()).thenApply(done -> last));
+                        : skipTo(subscriber, last.getAsLong()).thenApply(done -> last));
     }
 
     /** Deletes the position and the problem of a subscriber; returns whether it had a position. */

@@ -303,7 +303,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
             store.kv()
                     .put(
                             store.keys().problem(Objects.requireNonNull(subscriber)),
-                            new Problem(hanging, 0, IGNORES).encode());
+                            new Problem(problem.position(), 0, IGNORES).encode());
         }
     }
 
