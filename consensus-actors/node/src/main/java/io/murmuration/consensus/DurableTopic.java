@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.topic.ConsumerStart;
 import io.murmuration.consensus.internal.topic.NodeTopics;
 import io.murmuration.consensus.internal.topic.TopicConsumer;
 import io.murmuration.consensus.internal.topic.TopicList;
@@ -21,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,7 +147,7 @@ public final class DurableTopic {
          * Completed when it was closed, the listener has returned, and the position of a named
          * subscriber is stored. Fails with {@link CoordinationException} if that cannot be stored,
          * or if it has ended by itself: it has missed messages, was to start after a position that
-         * the topic has not reached, or lacks a right.
+         * the topic has not reached, has found its positions used again, or lacks a right.
          */
         CompletionStage<Void> ended();
 
@@ -236,7 +238,7 @@ public final class DurableTopic {
 
     /** Passes messages to a listener. Nothing about it is stored. */
     public Subscription subscribe(Start start, Listener listener) {
-        return start(null, start, listener, () -> true);
+        return start(null, fixed(start), listener, () -> true);
     }
 
     /**
@@ -249,7 +251,7 @@ public final class DurableTopic {
      * @throws CoordinationException if the name is not allowed
      */
     public Subscription subscribe(String subscriber, Start ifNew, Listener listener) {
-        return start(Objects.requireNonNull(subscriber), ifNew, listener, () -> true);
+        return start(Objects.requireNonNull(subscriber), fixed(ifNew), listener, () -> true);
     }
 
     /**
@@ -263,21 +265,30 @@ public final class DurableTopic {
      * other.
      *
      * @param ifNew where it begins if no position is stored. {@link Start#now} is the moment at
-     *     which the first node has won the election, some time after this call
+     *     which the store first answers this node after this call
      * @throws CoordinationException if the name is not allowed
      */
     public Coordination.Leading consume(String subscriber, Start ifNew, Listener listener) {
         store.keys().subscriber(subscriber);
-        Objects.requireNonNull(ifNew);
+        ConsumerStart from = new ConsumerStart(store, Objects.requireNonNull(ifNew));
         Objects.requireNonNull(listener);
-        return new TopicConsumer(leads -> start(subscriber, ifNew, listener, leads)).start(node, name(), subscriber);
+        return new TopicConsumer(leads -> start(subscriber, from::find, listener, leads))
+                .start(node, name(), subscriber, from);
+    }
+
+    private static Supplier<CompletionStage<Start>> fixed(Start start) {
+        Objects.requireNonNull(start);
+        return () -> CompletableFuture.completedStage(start);
     }
 
     private TopicSubscriber start(
-            @Nullable String subscriber, Start start, Listener listener, BooleanSupplier mayCall) {
+            @Nullable String subscriber,
+            Supplier<CompletionStage<Start>> start,
+            Listener listener,
+            BooleanSupplier mayCall) {
         TopicSubscriber.Calls calls = new TopicSubscriber.Calls(
                 Objects.requireNonNull(listener), executor == null ? ownThread() : executor, attempts, mayCall);
-        return new TopicSubscriber(store, subscriber, calls, node).start(Objects.requireNonNull(start));
+        return new TopicSubscriber(store, subscriber, calls, node).start(start);
     }
 
     /**

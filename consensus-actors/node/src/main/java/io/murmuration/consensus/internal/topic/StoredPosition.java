@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Writes the position of a named subscriber to the store, one write at a time. Thread-safe. */
 final class StoredPosition {
@@ -16,16 +17,22 @@ final class StoredPosition {
 
     private final TopicStore store;
     private final Bytes key;
+    private final LongSupplier seen;
     private final Consumer<CoordinationException> onFailure;
     private long reached;
     private long stored;
     private boolean busy;
     private boolean closed;
 
-    /** @param stored the position that the store has */
-    StoredPosition(TopicStore store, Bytes key, long stored, Consumer<CoordinationException> onFailure) {
+    /**
+     * @param stored the position that the store has
+     * @param seen returns a revision at which all messages that were reached had been published
+     */
+    StoredPosition(
+            TopicStore store, Bytes key, long stored, LongSupplier seen, Consumer<CoordinationException> onFailure) {
         this.store = store;
         this.key = key;
+        this.seen = seen;
         this.reached = stored;
         this.stored = stored;
         this.onFailure = onFailure;
@@ -65,7 +72,7 @@ final class StoredPosition {
             }
             position = reached;
         }
-        return store.advance(key, position).thenRun(() -> written(position));
+        return store.advanceUnlessLost(key, position, seen.getAsLong()).thenRun(() -> written(position));
     }
 
     private synchronized void written(long position) {

@@ -27,6 +27,7 @@ public final class TopicConsumer implements Coordination.Leading {
     /** The subscription of the latest leadership. Its listener waits until it is set. */
     private @Nullable TopicSubscriber current;
 
+    private volatile boolean closed;
     private volatile boolean closedByListener;
 
     /** @param subscribe starts a subscription that calls its listener only while a test holds */
@@ -35,7 +36,8 @@ public final class TopicConsumer implements Coordination.Leading {
     }
 
     /** Takes part in the election of a subscriber. */
-    public Coordination.Leading start(NodeTopics node, String topic, String subscriber) {
+    public Coordination.Leading start(NodeTopics node, String topic, String subscriber, ConsumerStart from) {
+        from.note(() -> closed || node.code().isStopping());
         candidate.complete(node.lead().apply(election(topic, subscriber), this::run));
         return this;
     }
@@ -79,6 +81,7 @@ public final class TopicConsumer implements Coordination.Leading {
     /** The leader waits for the listener, so the listener leaves it to the leader to withdraw. */
     @Override
     public void close() {
+        closed = true;
         TopicSubscriber subscription = current();
         if (subscription != null && subscription.runsThisThread()) {
             closedByListener = true;

@@ -34,6 +34,9 @@ final class TopicReader {
     /** The position of the newest message that was buffered. */
     private long fetched;
 
+    /** A revision at which all messages up to {@link #fetched} had been published. */
+    private volatile long seen;
+
     /** A position that it has fetched, and that a recovery of the store has lost; else -1. */
     private volatile long lost = -1;
 
@@ -62,6 +65,7 @@ final class TopicReader {
             }
             reading = false;
             fetched = position;
+            seen = page.revision();
             page.messages().forEach(this::add);
             if (!page.more()) {
                 long number = ++watches;
@@ -102,16 +106,21 @@ final class TopicReader {
         for (WatchEvent.Change change : changed.changes()) {
             Message message = TopicStore.message(change.entry());
             if (message.position() <= fetched) {
-                throw CoordinationException.refused(
-                        Reason.MALFORMED,
-                        "topic '" + store.keys().topic() + "' has position " + message.position() + " after " + fetched
-                                + ": the store was recovered, or its keys were changed by hand; subscribe again");
+                throw usedAgain(message.position(), fetched);
             }
             add(message);
         }
+        seen = changed.revision();
         if (buffer.size() >= TopicStore.PAGE || bytes >= BUFFER_BYTES) {
             unwatch();
         }
+    }
+
+    private CoordinationException usedAgain(long position, long after) {
+        return CoordinationException.refused(
+                Reason.MALFORMED,
+                "topic '" + store.keys().topic() + "' has position " + position + " after " + after
+                        + ": the store was recovered, or its keys were changed by hand; subscribe again");
     }
 
     private void unwatch() {
@@ -165,7 +174,16 @@ final class TopicReader {
     }
 
     private CompletionStage<Void> noteIfLost(long position) {
-        return store.hasLost(position).thenAccept(isLost -> lost = isLost ? position : -1);
+        return store.newestUpTo(position).thenAccept(kept -> {
+            if (kept.published() > seen) {
+                throw usedAgain(kept.position(), position);
+            }
+            lost = kept.position() > 0 && kept.position() < position ? position : -1;
+        });
+    }
+
+    long seen() {
+        return seen;
     }
 
     /** Returns whether a recovery has lost this position, and no later message was deleted. */

@@ -252,12 +252,60 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                 .thenApply(found -> found.first().isPresent());
     }
 
-    /** Says whether this position is missing while an older one is kept: a recovery has lost it. */
-    CompletionStage<Boolean> hasLost(long position) {
-        return read(new Op.Range(TopicKeys.upTo(keys.sizes(), position), 0, 1, true, false, true))
+    /**
+     * The newest position that is kept, up to some position.
+     *
+     * @param position 0 if there is none
+     * @param published the revision at which its message was published; 0 if there is none
+     * @param revision of the store that was read
+     */
+    record Kept(long position, long published, long revision) {}
+
+    CompletionStage<Kept> newest() {
+        return newestIn(KeyRange.prefix(keys.sizes()));
+    }
+
+    CompletionStage<Kept> newestUpTo(long position) {
+        return newestIn(TopicKeys.upTo(keys.sizes(), position));
+    }
+
+    /** A size is put once, and a recovery raises its revision and its version by the same number. */
+    private CompletionStage<Kept> newestIn(KeyRange sizes) {
+        return read(new Op.Range(sizes, 0, 1, true, false, true))
                 .thenApply(found -> found.first()
-                        .filter(size -> TopicKeys.position(size.key()) < position)
-                        .isPresent());
+                        .map(size -> new Kept(
+                                TopicKeys.position(size.key()),
+                                size.createRevision() - (size.version() - 1),
+                                found.revision()))
+                        .orElse(new Kept(0, 0, found.revision())));
+    }
+
+    /**
+     * Stores a position as {@link #advance} does, unless a recovery has lost its message and the
+     * position may be that of another one.
+     *
+     * @param seen a revision at which the message had been published
+     */
+    CompletionStage<?> advanceUnlessLost(Bytes subscriber, long position, long seen) {
+        Bytes digits = TopicKeys.digits(position);
+        Bytes size = keys.sizes().concat(digits);
+        List<Compare> usual = List.of(
+                isBefore(subscriber, position),
+                Compare.present(size),
+                Compare.number(size, Compare.Target.CREATE_REVISION, Compare.Relation.LESS, seen + 1));
+        return kv.commit(new Txn(usual, List.of(Op.put(subscriber, digits)), List.of()))
+                .thenCompose(done -> {
+                    CompletionStage<TxnResult> unchanged = CompletableFuture.completedStage(done);
+                    return done.succeeded()
+                            ? unchanged
+                            : isLost(position, seen)
+                                    .thenCompose(lost -> lost ? unchanged : advance(subscriber, position));
+                });
+    }
+
+    private CompletionStage<Boolean> isLost(long position, long seen) {
+        return last().thenCompose(
+                        last -> newestUpTo(position).thenApply(kept -> last < position || kept.published() > seen));
     }
 
     CompletionStage<Problem> problem(String subscriber) {

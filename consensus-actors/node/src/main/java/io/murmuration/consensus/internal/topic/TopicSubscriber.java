@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,7 +120,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     }
 
     /** Starts it. It ends with the node at the latest. */
-    public TopicSubscriber start(Start start) {
+    public TopicSubscriber start(Supplier<CompletionStage<Start>> start) {
         Runnable cancel = code.endWithNode(this::stop);
         ended().whenComplete((done, failure) -> cancel.run());
         if (name != null && node.began(name) > 1) {
@@ -134,14 +135,16 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
         return this;
     }
 
-    private void begin(Start start) {
+    private void begin(Supplier<CompletionStage<Start>> start) {
         if (closed) {
             return;
         }
         CompletionStage<OptionalLong> known =
                 name == null ? CompletableFuture.completedStage(OptionalLong.empty()) : store.position(name);
-        known.thenCompose(kept -> store.last()
-                        .thenCompose(last -> begin(kept.isPresent() ? Start.after(kept.getAsLong()) : start, last)))
+        known.thenCompose(kept -> kept.isPresent()
+                        ? CompletableFuture.completedStage(Start.after(kept.getAsLong()))
+                        : start.get())
+                .thenCompose(from -> store.last().thenCompose(last -> begin(from, last)))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         failed(GroupClient.reasonOf(failure));
@@ -170,7 +173,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
             return noted.thenAcceptBoth(jumps, (done, isJump) -> {
                 afterRestore = isJump ? beforeOldest + 1 : 0;
                 position = from;
-                stored = name == null ? null : new StoredPosition(store, name, from, this::failed);
+                stored = name == null ? null : new StoredPosition(store, name, from, reader::seen, this::failed);
                 started.complete(from);
                 reader.accept(from, page);
             });
@@ -261,7 +264,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     private void report(Problem problem) {
         if (subscriber != null && name != null && skipped != problem.position()) {
             reported = true;
-            store.advance(name, position);
+            store.advanceUnlessLost(name, position, reader.seen());
             store.report(subscriber, problem);
         }
     }
