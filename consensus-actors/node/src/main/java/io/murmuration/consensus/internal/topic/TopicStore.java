@@ -269,7 +269,7 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
         return newestIn(TopicKeys.upTo(keys.sizes(), position));
     }
 
-    /** A size is put once, and a recovery raises its revision and its version by the same number. */
+    /** A size is put once, and a recovery raises its revision and version equally. */
     private CompletionStage<Kept> newestIn(KeyRange sizes) {
         return read(new Op.Range(sizes, 0, 1, true, false, true))
                 .thenApply(found -> found.first()
