@@ -45,6 +45,9 @@ public final class Connection {
     /** The paths at which it has watches. */
     final Set<String> watched = new LinkedHashSet<>();
 
+    /** Whether another connection has taken its session. Its next turn then closes it. */
+    boolean hasMoved;
+
     Stage stage = Stage.NEW;
     List<Identity> shown;
     Order order = new Order();

@@ -160,7 +160,9 @@ public final class Server implements ZnodeListener {
     }
 
     private void serve(Connection connection, long until) {
-        if (connection.stage == Stage.ATTACHED && sessions.isRenewed(connection)) {
+        if (connection.hasMoved) {
+            close(connection, Closing.SESSION_MOVED, "");
+        } else if (connection.stage == Stage.ATTACHED && sessions.isRenewed(connection)) {
             sessions.greet(connection);
         } else if (connection.stage == Stage.NEW) {
             first(connection);

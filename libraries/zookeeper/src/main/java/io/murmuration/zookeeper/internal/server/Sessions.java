@@ -42,6 +42,10 @@ final class Sessions {
     private final ServerSettings settings;
     private final RandomGenerator random;
     private final Map<Long, Connection> bySession = new HashMap<>();
+
+    /** The connections from which a session has moved, by that session. */
+    private final Map<Long, Connection> moved = new HashMap<>();
+
     private List<Connection> wanted = new ArrayList<>();
     private boolean isRenewing;
 
@@ -131,7 +135,7 @@ final class Sessions {
     void attached(ZnodeRequest.Attach request, boolean isAccepted) {
         Connection former = isAccepted ? bySession.remove(request.session()) : null;
         if (former != null) {
-            connections.close(former, Closing.SESSION_MOVED, "");
+            retire(former);
         }
         Connection connection = connections.find(request.connection());
         if (connection == null) {
@@ -145,6 +149,18 @@ final class Sessions {
             connections.close(connection, Closing.SESSION_ENDED, "");
         } else {
             refuse(connection);
+        }
+    }
+
+    /**
+     * An idle connection stays open until it has a request or an event, or its session ends. Its
+     * client would else take the session back at once, before the new connection can close it.
+     */
+    private void retire(Connection former) {
+        former.hasMoved = true;
+        Connection due = former.stage == Stage.OPEN ? moved.put(former.session, former) : former;
+        if (due != null) {
+            connections.close(due, Closing.SESSION_MOVED, "");
         }
     }
 
@@ -275,6 +291,10 @@ final class Sessions {
     }
 
     void ended(long session, long zxid) {
+        Connection former = moved.remove(session);
+        if (former != null) {
+            expired(former);
+        }
         Connection connection = bySession.remove(session);
         if (connection != null && connection.stage == Stage.ENDING) {
             connection.out.begin(connection.closingXid, zxid, null).end();
@@ -287,6 +307,7 @@ final class Sessions {
 
     /** A session lasts for its time-out after its last request, also without a connection. */
     void closed(Connection connection) {
+        moved.remove(connection.session, connection);
         if (bySession.remove(connection.session, connection)) {
             wantIfHeard(connection);
         }

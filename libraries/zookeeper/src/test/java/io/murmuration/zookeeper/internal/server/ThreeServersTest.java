@@ -46,6 +46,34 @@ class ThreeServersTest {
     }
 
     @Test
+    void aSecondClientCanCloseASessionBeforeItsIdleOwnerTakesItBack() {
+        ann.create("/ann", TestClient.EPHEMERAL);
+        TestClient second = ann.moveTo(followers.get(1));
+        cluster.time().advance(Duration.ofMillis(200));
+        assertThat(ann.isClosed).isFalse();
+
+        second.ask(Types.CLOSE_SESSION, out -> {});
+        cluster.time().advance(Duration.ofMillis(200));
+
+        assertThat(ann.isClosed).isTrue();
+        assertThat(followers.get(0).connect().stat("/ann")).isNull();
+    }
+
+    @Test
+    void aConnectionWhoseSessionHasMovedGetsNoEventAndNoAnswer() {
+        ann.ask(Types.EXISTS, TestClient.read("/a", true));
+        TestClient second = ann.moveTo(followers.get(1));
+        second.create("/a", TestClient.PERSISTENT);
+        cluster.time().advance(Duration.ofMillis(200));
+        assertThat(ann.isClosed).isTrue();
+        assertThat(ann.events()).isEmpty();
+
+        second.moveTo(followers.get(1));
+        second.send(Types.EXISTS, TestClient.read("/a", false));
+        assertThat(second.answer()).isNull();
+    }
+
+    @Test
     void aWriteThatTheClientHasGivenUpRemovesNothingLater() {
         ann.create("/a", TestClient.PERSISTENT);
         cluster.faults().pause(followers.get(0).node);
