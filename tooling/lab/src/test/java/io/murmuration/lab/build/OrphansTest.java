@@ -74,6 +74,9 @@ class OrphansTest {
                 .last("ENTRYPOINT")
                 .words();
         assertThat(start).endsWith("murmuration");
+        String init = start.get(0);
+        Process lookUp = new ProcessBuilder("sh", "-c", "command -v \"$0\"", init).start();
+        assumeTrue(lookUp.waitFor() == 0, init + " is not installed");
 
         assertCollects(start);
     }
