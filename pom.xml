@@ -100,7 +100,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
 
-    <errorprone.plugin>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*</errorprone.plugin>
+    <errorprone.name>ErrorProne</errorprone.name>
+    <errorprone.plugin>-Xplugin:${errorprone.name} -XepExcludedPaths:.*/generated-sources/.*</errorprone.plugin>
 
     <!-- Where a build writes. The launcher builds elsewhere than `verify`, so that neither disturbs the other. -->
     <build.folder>target</build.folder>
@@ -508,6 +509,26 @@
       <dependencies>
         <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-test-report</artifactId><version>${project.version}</version><scope>test</scope></dependency>
       </dependencies>
+      <!-- That module also has the plugin with which Error Prone is loaded once for the whole build. -->
+      <properties>
+        <errorprone.name>SharedErrorProne</errorprone.name>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <dependencies>
+              <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+              <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+            </dependencies>
+            <configuration>
+              <annotationProcessorPaths combine.children="append">
+                <path><groupId>io.murmuration</groupId><artifactId>murmuration-test-report</artifactId><version>${project.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!--

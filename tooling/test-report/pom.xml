@@ -10,7 +10,7 @@
   </parent>
   <artifactId>murmuration-test-report</artifactId>
   <name>Murmuration :: Test report</name>
-  <description>What this project's build shows of its tests.</description>
+  <description>What this project's build shows of its tests, and how it loads Error Prone.</description>
   <properties>
     <module.name>io.murmuration.testreport</module.name>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -33,6 +33,7 @@ class LayersTest {
     static void importClasses() {
         project = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("/internal/shaded/"))
                 .importPackages("io.murmuration");
     }
 
