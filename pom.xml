@@ -114,8 +114,12 @@
     <test.jvm.tier>1</test.jvm.tier>
     <test.results>${maven.multiModuleProjectDirectory}/target/test-results</test.results>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
-    <!-- Tests with real nodes wait most of the time: two test classes run at once. -->
+    <!-- Tests with real nodes wait most of the time: two test classes run at once. A small module takes one JVM. -->
     <test.jvm.forks>2</test.jvm.forks>
+    <!-- `.ci/run all` tests the lab in one build, and the other modules in a second one. -->
+    <test.skip.lab>false</test.skip.lab>
+    <test.skip.others>false</test.skip.others>
+    <skipTests>${test.skip.others}</skipTests>
     <!-- What newer Java versions ask for; filled in by a profile below. -->
     <test.jvm.newer/>
     <checks.no.classes>true</checks.no.classes>

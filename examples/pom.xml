@@ -12,6 +12,7 @@
   <description>Small complete programs.</description>
   <properties>
     <module.name>io.murmuration.examples</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
     <ships.logback>true</ships.logback>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

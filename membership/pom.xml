@@ -12,6 +12,8 @@
   <description>Who belongs.</description>
   <properties>
     <module.name>io.murmuration.membership</module.name>
+    <!-- Its real nodes wait most of the time, and no other module can be built meanwhile. -->
+    <test.jvm.forks>4</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-failure-detector</artifactId></dependency>

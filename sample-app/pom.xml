@@ -12,6 +12,7 @@
   <description>The chat cluster: a tour of the public API.</description>
   <properties>
     <module.name>io.murmuration.chat</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
     <ships.logback>true</ships.logback>
   </properties>
   <dependencies>

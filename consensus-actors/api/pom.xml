@@ -13,6 +13,7 @@
   <description>The values that users of the store and its recipes see.</description>
   <properties>
     <module.name>io.murmuration.consensus.api</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-security</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Records what a protocol core takes in, so that it can be replayed.</description>
   <properties>
     <module.name>io.murmuration.membership.internal.record</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Buckets of Bucket4j in the store.</description>
   <properties>
     <module.name>io.murmuration.bucket4j</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
     <bucket4j.version>8.21.0</bucket4j.version>
   </properties>
   <dependencies>

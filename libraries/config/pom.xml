@@ -13,6 +13,7 @@
   <description>Typed configuration with schemas, differences and staged rollouts, on the documents of the store.</description>
   <properties>
     <module.name>io.murmuration.config</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-membership</artifactId></dependency>

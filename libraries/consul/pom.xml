@@ -13,6 +13,7 @@
   <description>The HTTP API of Consul on a port of a node.</description>
   <properties>
     <module.name>io.murmuration.consul</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
     <shaded>io.murmuration.consul.internal.shaded</shaded>
   </properties>
   <dependencies>

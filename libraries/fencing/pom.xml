@@ -13,6 +13,7 @@
   <description>Guards that refuse writes of a former lock holder, for databases, files and HTTP services.</description>
   <properties>
     <module.name>io.murmuration.fencing</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

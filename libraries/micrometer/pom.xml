@@ -13,6 +13,7 @@
   <description>The metrics of a node for services that export theirs through Micrometer.</description>
   <properties>
     <module.name>io.murmuration.micrometer</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-management</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Copies of the services and keys of other clusters.</description>
   <properties>
     <module.name>io.murmuration.sites</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-actors</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Spring Cloud's discovery and imported configuration.</description>
   <properties>
     <module.name>io.murmuration.spring.cloud</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <!-- Those of that release of Spring Boot. -->

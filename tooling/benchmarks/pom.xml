@@ -13,6 +13,7 @@
   <description>What it costs: measured, against a stated limit.</description>
   <properties>
     <module.name>io.murmuration.benchmarks</module.name>
+    <test.jvm.forks>1</test.jvm.forks>
     <!-- A program of this checkout, no library. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
