@@ -20,6 +20,20 @@
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Without a processor path, javac looks for plugins on the class path, and finds the one that it is to compile. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.self="merge" combine.children="append">
+            <path><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>total</id>
