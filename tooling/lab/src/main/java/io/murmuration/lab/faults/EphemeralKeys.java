@@ -21,11 +21,6 @@ final class EphemeralKeys {
         return Bytes.of(PREFIX + Long.toHexString(session));
     }
 
-    static long sessionOf(Bytes key) {
-        String text = key.utf8();
-        return text.startsWith(PREFIX) ? Long.parseUnsignedLong(text.substring(PREFIX.length()), 16) : 0;
-    }
-
     synchronized void opened(Session session) {
         valid.put(session.id(), session);
     }

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Opens watches of all kinds, and records their events and the origin of each revision.
@@ -32,6 +31,7 @@ final class Watchers implements AutoCloseable {
     private final Map<Long, Integer> tags = new TreeMap<>();
     private final Map<Long, Set<Long>> ended = new TreeMap<>();
     private final Map<Long, StoreModel.Input> given = new TreeMap<>();
+    private final Map<Bytes, Long> sessionOfKey = new TreeMap<>();
     private final Map<Long, Long> queuesHeardNanos = new TreeMap<>();
     private final Map<String, Long> receivedUpTo = new TreeMap<>();
     private final List<String> closed = new ArrayList<>();
@@ -87,53 +87,60 @@ final class Watchers implements AutoCloseable {
         }
     }
 
-    private void note(WatchEvent.Changed changed) {
+    /** Records which operation made a revision. Each watcher of all keys reports it once. */
+    synchronized void note(WatchEvent.Changed changed) {
         long revision = changed.revision();
-        List<WatchEvent.Change> queues = changed.changes().stream()
-                .filter(change -> LockTrail.isOfLocks(change.entry().key()))
-                .toList();
-        KeyValue put = changed.changes().stream()
-                .filter(change -> !change.isDelete())
-                .map(WatchEvent.Change::entry)
-                .findFirst()
-                .orElse(null);
-        if (queues.isEmpty() && put != null) {
-            StoreModel.Input ours = given(put);
-            if (ours == null) {
-                tags.put(revision, Workload.tagOf(put.value()));
-            } else {
-                given.put(revision, ours);
-            }
-            return;
-        }
+        List<WatchEvent.Change> queues = new ArrayList<>();
+        List<KeyValue> puts = new ArrayList<>();
         Set<Long> sessions = new TreeSet<>();
+        boolean internal = false;
         for (WatchEvent.Change change : changed.changes()) {
-            if (!queues.contains(change)) {
-                sessions.add(EphemeralKeys.sessionOf(change.entry().key()));
+            KeyValue entry = change.entry();
+            if (LockTrail.isOfLocks(entry.key())) {
+                queues.add(change);
+                continue;
+            }
+            internal |= entry.key().startsWith(INTERNAL_PREFIX);
+            if (!change.isDelete()) {
+                puts.add(entry);
+            }
+            if (entry.session() != 0) {
+                sessionOfKey.put(entry.key(), entry.session());
+            }
+            Long session = sessionOfKey.get(entry.key());
+            if (change.isDelete() && session != null) {
+                sessions.add(session);
             }
         }
-        boolean isNew;
-        if (queues.isEmpty()) {
-            isNew = ended.put(revision, sessions) == null;
-        } else {
+        if (!queues.isEmpty()) {
             given.put(revision, new StoreModel.ChangeLocks(queues, List.copyOf(sessions)));
-            isNew = queuesHeardNanos.putIfAbsent(revision, System.nanoTime()) == null;
-        }
-        if (isNew) {
-            ephemeral.deleted(sessions, revision);
+            if (queuesHeardNanos.putIfAbsent(revision, System.nanoTime()) == null) {
+                ephemeral.deleted(sessions, revision);
+            }
+        } else if (!puts.isEmpty()) {
+            Txn txn = internal ? writing(puts) : GuardedWrites.of(puts.get(0));
+            if (txn == null) {
+                tags.put(revision, Workload.tagOf(puts.get(0).value()));
+            } else {
+                given.put(revision, new StoreModel.Transact(txn));
+            }
+        } else {
+            // The recorder knows only the sessions of the workload, which have no internal keys.
+            boolean isNew = internal
+                    ? given.put(revision, new StoreModel.EndSessions(List.copyOf(sessions))) == null
+                    : ended.put(revision, sessions) == null;
+            if (isNew) {
+                ephemeral.deleted(sessions, revision);
+            }
         }
     }
 
-    /**
-     * Returns the operation of a lock client, or of the toolkit for it, that made this put; or
-     * null.
-     */
-    private static StoreModel.@Nullable Input given(KeyValue put) {
-        if (put.key().startsWith(INTERNAL_PREFIX)) {
-            return new StoreModel.Transact(Txn.of(new Op.Put(put.key(), put.value(), put.session(), false)));
-        }
-        Txn guarded = GuardedWrites.of(put);
-        return guarded == null ? null : new StoreModel.Transact(guarded);
+    /** Returns a transaction that writes these entries, as a node does to describe a worker. */
+    private static Txn writing(List<KeyValue> entries) {
+        List<Op> puts = entries.stream()
+                .<Op>map(entry -> new Op.Put(entry.key(), entry.value(), entry.session(), false))
+                .toList();
+        return new Txn(List.of(), puts, List.of());
     }
 
     /** Returns whether every watcher of all keys has received all revisions up to this one. */
