@@ -61,6 +61,13 @@ class ZooKeeperConformanceTest {
     /** A case prints this line when it wants the servers restarted. */
     private static final String RESTART = "waiting for a restart";
 
+    /**
+     * The case {@code curator/Sessions} adds its listener when the client is connected. Curator
+     * delivers that first event on another thread, so on a busy machine the listener can still get
+     * it. The server has no part in that.
+     */
+    private static final String LISTENED_EARLY = "wanted [SUSPENDED], got [CONNECTED, SUSPENDED";
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
@@ -82,25 +89,37 @@ class ZooKeeperConformanceTest {
     @ParameterizedTest(name = "{0} on {1}")
     @MethodSource("runs")
     void aProgramForZooKeeperRunsUnchanged(String name, String cluster, TestReporter reporter) throws Exception {
+        Ended ended = play(name, cluster, folder);
+        if (ended.printed().contains(LISTENED_EARLY)) {
+            System.out.println(name + " heard Curator's first event, which it does not expect: it is played again");
+            ended = play(name, cluster, Files.createDirectory(folder.resolve("again")));
+        }
+
+        assertThat(ended.code())
+                .as("logs of the nodes in %s\n%s", folder, ended.printed())
+                .isZero();
+        reporter.publishEntry("last line", ended.lastLine());
+    }
+
+    private static Ended play(String name, String cluster, Path folder) throws Exception {
         Path script = CaseRun.script("zookeeper-clients/run");
         try (ZooKeeperNodes nodes = new ZooKeeperNodes(cluster.equals(ONE) ? 1 : 3, folder)) {
             nodes.start();
 
-            Ended ended = run(script, name, cluster, nodes);
+            Ended ended = run(script, name, cluster, nodes, folder);
 
             skipUnless(!ended.lastLine().contains(": missing package: "), ended.lastLine());
-            assertThat(ended.code())
-                    .as("logs of the nodes in %s\n%s", folder, ended.printed())
-                    .isZero();
-            assertThat(nodes.alive())
-                    .as("nodes that run")
-                    .isEqualTo(nodes.endpoints().size() - (cluster.equals(KILLED) ? 1 : 0));
-            assertThat(nodes.errors()).isEmpty();
-            reporter.publishEntry("last line", ended.lastLine());
+            if (ended.code() == 0) {
+                assertThat(nodes.alive())
+                        .as("nodes that run")
+                        .isEqualTo(nodes.endpoints().size() - (cluster.equals(KILLED) ? 1 : 0));
+                assertThat(nodes.errors()).isEmpty();
+            }
+            return ended;
         }
     }
 
-    private Ended run(Path script, String name, String cluster, ZooKeeperNodes nodes)
+    private static Ended run(Path script, String name, String cluster, ZooKeeperNodes nodes, Path folder)
             throws IOException, InterruptedException {
         int leader = nodes.leader();
         // Some clients use the first address only. It is that of a follower, which is not killed.
