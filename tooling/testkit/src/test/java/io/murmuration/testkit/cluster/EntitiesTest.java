@@ -44,6 +44,30 @@ class EntitiesTest {
 
     record Local(ActorRef<String> replyTo) implements Command {}
 
+    /** Its accessor fails while it is written. */
+    record Unwritable(ActorRef<String> replyTo) implements Command, WireMessage {
+
+        @Override
+        public ActorRef<String> replyTo() {
+            throw new AssertionError("cannot be written");
+        }
+    }
+
+    /** It is written without a text, and its constructor fails while it is read. */
+    record Unreadable(String text, ActorRef<String> replyTo) implements Command, WireMessage {
+
+        Unreadable {
+            if (text.isEmpty()) {
+                throw new NoClassDefFoundError("cannot be read");
+            }
+        }
+
+        @Override
+        public String text() {
+            return "";
+        }
+    }
+
     record Finish() implements Command {}
 
     record Life(Node node, EntityContext entity, ActorRef<Command> self, ActorRef<String> child) {}
@@ -289,6 +313,36 @@ class EntitiesTest {
         waiting.forEach(cluster::await);
         assertThat(lives).extracting(life -> life.entity().id()).containsExactly("ann", "bob", "ann");
         assertThat(events).filteredOn(WorkerEvent.Dropped.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void anErrorOfASerializerFailsOnlyItsMessage() {
+        startAll();
+        Node far = otherThan(life("ann").node());
+
+        failsAtOnce(at(far).entity("ann").ask(Unwritable::new, LONG), Reason.MALFORMED, "cannot be written");
+        failsAtOnce(
+                at(far).entity("ann").ask(replyTo -> new Unreadable("text", replyTo), LONG),
+                Reason.MALFORMED,
+                "cannot be read");
+
+        assertThat(cluster.await(ask(far, "ann", ""))).startsWith("ann");
+        assertThat(lives).hasSize(1);
+    }
+
+    @Test
+    void aSingletonWhoseFactoryThrowsAnErrorIsStartedAgain() {
+        cluster.node(1).coordination().singleton(SingletonWorker.of("clerk", Command.class, token -> {
+            log.add("created");
+            if (log.size() == 1) {
+                throw new AssertionError("as the test wants");
+            }
+            return Behaviors.empty();
+        }));
+
+        cluster.time().advance(Duration.ofSeconds(30));
+
+        assertThat(log).containsExactly("created", "created");
     }
 
     @Test

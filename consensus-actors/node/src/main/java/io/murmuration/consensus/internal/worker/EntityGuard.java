@@ -108,7 +108,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             run.region().tell(new Taken(entity));
             try {
                 opened = open(envelope, context);
-            } catch (Exception e) {
+            } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
                 // Scala throws undeclared checked exceptions.
                 run.shared()
                         .drops()

@@ -82,7 +82,7 @@ final class RegionWire {
                     envelope.token(),
                     envelope.id(),
                     plain.pack(SerializationExtension.get(system), resolver));
-        } catch (Exception e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             // Scala throws undeclared checked exceptions.
             drops.drop(
                     envelope,

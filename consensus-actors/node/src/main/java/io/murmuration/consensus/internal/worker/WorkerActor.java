@@ -180,7 +180,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
                             "run-" + run);
             getContext().watchWith(child, new RunEnded(run));
             workerMailbox.running(child);
-        } catch (RuntimeException e) {
+        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
             LOG.error(
                     "worker not started, its behavior cannot be created: worker={} token={}",
                     plan.worker(),
