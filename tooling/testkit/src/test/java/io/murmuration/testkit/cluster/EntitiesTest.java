@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
@@ -328,6 +329,16 @@ class EntitiesTest {
 
         assertThat(cluster.await(ask(far, "ann", ""))).startsWith("ann");
         assertThat(lives).hasSize(1);
+    }
+
+    @Test
+    void aDispatcherThatIsNotConfiguredFailsEachAskAtOnce() {
+        options = type -> type.withDispatcher(DispatcherSelector.fromConfig("missing"));
+        startAll();
+
+        for (Node node : cluster.nodes()) {
+            failsAtOnce(ask(node, "ann", ""), Reason.UNAVAILABLE, "before its first message");
+        }
     }
 
     @Test

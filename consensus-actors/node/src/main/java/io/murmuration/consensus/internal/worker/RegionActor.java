@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.ConfigurationException;
 import akka.actor.Dropped;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -288,7 +289,18 @@ final class RegionActor<M> extends AbstractBehavior<Object>
     @Override
     public ActorRef<Object> start(Entity<EntityMessage, ActorRef<Object>> entity) {
         EntityGuard.Run run = Objects.requireNonNull(running.get(entity.slot()));
-        ActorRef<Object> actor = getContext().spawn(EntityGuard.create(run, entity), nameOf(entity.id()), type.props());
+        ActorRef<Object> actor;
+        try {
+            actor = getContext().spawn(EntityGuard.create(run, entity), nameOf(entity.id()), type.props());
+        } catch (ConfigurationException e) {
+            LOG.error(
+                    "entity not started: entities={} id={} reason={}",
+                    type.name(),
+                    ShownText.one(entity.id()),
+                    e.getMessage());
+            // The region treats it as an entity that has stopped before its first message.
+            actor = getContext().spawnAnonymous(Behaviors.stopped());
+        }
         getContext().watchWith(actor, entity);
         return actor;
     }
