@@ -9,6 +9,9 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityContext;
@@ -32,6 +35,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import scala.NotImplementedError;
 
 @MurmurationTest(nodes = 3)
@@ -314,6 +318,27 @@ class EntitiesTest {
         waiting.forEach(cluster::await);
         assertThat(lives).extracting(life -> life.entity().id()).containsExactly("ann", "bob", "ann");
         assertThat(events).filteredOn(WorkerEvent.Dropped.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void anEntityThatMissesTheDeadlineOfItsStopMessageIsLogged() {
+        options = type -> type.withStopMessage(new Finish(), Duration.ofSeconds(2));
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.consensus.internal.worker.RegionActor");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        logger.addAppender(logged);
+        try {
+            life("ann b").entity().passivate();
+            cluster.time().advance(Duration.ofSeconds(5));
+        } finally {
+            logger.detachAppender(logged);
+        }
+
+        assertThat(logged.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("stopped before they had finished", "entities=notes count=1", "ann b");
     }
 
     @Test

@@ -131,6 +131,11 @@ final class RegionActor<M> extends AbstractBehavior<Object>
     private String refusal = "";
     private long heardNanos;
 
+    /** How many entities with a stop message were halted since the last warning, and the last one. */
+    private int unfinished;
+
+    private String unfinishedName = "";
+
     private RegionActor(ActorContext<Object> context, TimerScheduler<Object> timers, Plan<M> plan) {
         super(context);
         this.plan = plan;
@@ -159,7 +164,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
                 })
                 .onSignal(PostStop.class, signal -> {
                     slots.forEach(slot -> region.dropWaiting(slot.number));
-                    drops.report();
+                    reportLosses();
                     return this;
                 })
                 .build();
@@ -259,8 +264,21 @@ final class RegionActor<M> extends AbstractBehavior<Object>
         slots.stream().filter(slot -> running.containsKey(slot.number)).forEach(Slot::halt);
     }
 
-    private void publish() {
+    private void reportLosses() {
         drops.report();
+        if (unfinished > 0) {
+            LOG.warn(
+                    "entities stopped before they had finished, and any messages that they had stashed are lost:"
+                            + " entities={} count={} last={}",
+                    type.name(),
+                    unfinished,
+                    ShownText.one(URLDecoder.decode(unfinishedName, StandardCharsets.UTF_8)));
+            unfinished = 0;
+        }
+    }
+
+    private void publish() {
+        reportLosses();
         plan.shared()
                 .stats()
                 .set(new EntityStats(
@@ -322,6 +340,10 @@ final class RegionActor<M> extends AbstractBehavior<Object>
 
     @Override
     public void halt(ActorRef<Object> actor) {
+        if (type.settings().stopMessage() != null) {
+            unfinished++;
+            unfinishedName = actor.path().name();
+        }
         getContext().stop(actor);
     }
 
