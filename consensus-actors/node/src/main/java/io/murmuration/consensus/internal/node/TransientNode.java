@@ -7,6 +7,7 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.transport.Aside;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 final class TransientNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransientNode.class);
+    private static final Duration FOLDER_PATIENCE = Duration.ofSeconds(20);
 
     private final CoordinationActor node;
     private final TransientStorage storage;
@@ -33,7 +35,7 @@ final class TransientNode {
         this.storage = storage;
         aside = system.dispatchers().lookup(Aside.WORK);
         successors = new SuccessorWatch(node, storage, system);
-        storage.leaveFormerCluster();
+        storage.leaveFormerCluster(FOLDER_PATIENCE);
         aside.execute(storage::checkFolder);
     }
 

@@ -18,6 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,18 +49,35 @@ final class TransientStorage {
         backups = wanted.dir().isEmpty() ? null : new TransientBackups(Path.of(wanted.dir()), cluster, wanted.keep());
     }
 
-    /** Sets the files of a crashed process aside if their cluster is over (T-8). */
-    void leaveFormerCluster() {
-        if (backups == null || !(directory.standing() instanceof Standing.Initialised former)) {
+    /**
+     * Sets the files of a crashed process aside if their cluster is over (T-8).
+     *
+     * @param patience for the one small file that this reads; a network file system can hang
+     */
+    void leaveFormerCluster(Duration patience) {
+        TransientBackups folder = backups;
+        if (folder == null || !(directory.standing() instanceof Standing.Initialised former)) {
             return;
         }
+        FutureTask<Boolean> isOver = new FutureTask<>(() -> folder.isOver(former.clusterId()));
+        Thread reader = new Thread(isOver, "murmuration-backup-folder");
+        reader.setDaemon(true);
+        reader.start();
+        String why;
         try {
-            if (backups.isOver(former.clusterId())) {
+            if (isOver.get(patience.toNanos(), TimeUnit.NANOSECONDS)) {
                 setAside("Cluster " + Long.toHexString(former.clusterId()) + " is over, as the backup folder says");
             }
-        } catch (IOException e) {
-            LOG.warn("the backup folder does not say whether this cluster is over: reason={}", FileErrors.text(e));
+            return;
+        } catch (ExecutionException e) {
+            why = e.getCause() instanceof IOException failed ? FileErrors.text(failed) : String.valueOf(e.getCause());
+        } catch (TimeoutException e) {
+            why = "it has not answered for " + patience.toSeconds() + " s";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the node was interrupted while it read the backup folder", e);
         }
+        LOG.warn("the backup folder does not say whether this cluster is over: reason={}", why);
     }
 
     /**
@@ -169,24 +190,26 @@ final class TransientStorage {
             throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
         }
         accept(acceptance);
-        if (folder != null) {
-            folder.foundedFrom(origin.backup());
-        }
-        if (backups != null) {
-            backups.began(acceptance.clusterId());
-        }
         new TransientFounding(
                         acceptance.clusterId(),
                         acceptance.replicas(),
                         origin.startMicros(),
                         folder == null ? null : () -> folder.open(origin.backup()),
                         origin.isFinal())
-                .found(
+                .createLogs(
                         directory,
                         log,
                         acceptance.replicaOf(node),
                         acceptance.proposer().equals(node),
                         mostBytes);
+        // The record ends the former cluster, so a founder that cannot create its logs writes none.
+        if (folder != null) {
+            folder.foundedFrom(origin.backup());
+        }
+        if (backups != null) {
+            backups.began(acceptance.clusterId());
+        }
+        directory.found(acceptance.clusterId(), acceptance.replicaOf(node));
         logOrigin(origin);
     }
 
