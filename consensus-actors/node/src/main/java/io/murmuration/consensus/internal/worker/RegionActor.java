@@ -131,7 +131,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
     private String refusal = "";
     private long heardNanos;
 
-    /** How many entities with a stop message were halted since the last warning, and the last one. */
+    /** The number of entities with a stop message that were halted since the last warning. */
     private int unfinished;
 
     private String unfinishedName = "";

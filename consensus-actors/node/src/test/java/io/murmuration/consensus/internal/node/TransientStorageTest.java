@@ -73,7 +73,7 @@ class TransientStorageTest {
         assertThat(former.standing()).isNotInstanceOf(Standing.Initialised.class);
     }
 
-    /** A named pipe without a writer blocks its reader, as a network file system that hangs does. */
+    /** A named pipe without a writer blocks its reader, as a hanging network file system does. */
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
