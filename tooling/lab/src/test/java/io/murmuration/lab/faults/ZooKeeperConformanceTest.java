@@ -11,8 +11,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -62,11 +64,16 @@ class ZooKeeperConformanceTest {
     private static final String RESTART = "waiting for a restart";
 
     /**
-     * The case {@code curator/Sessions} adds its listener when the client is connected. Curator
-     * delivers that first event on another thread, so on a busy machine the listener can still get
-     * it. The server has no part in that.
+     * Races inside cases, which a busy machine can lose with any server: the start of the case's
+     * failures, and what the first one says. {@code Sessions} adds its listener when the client is
+     * connected, and can still get that event. In Curator's test, the holder releases the lock
+     * after ten seconds, just when the waiter is expected to give up.
      */
-    private static final String LISTENED_EARLY = "wanted [SUSPENDED], got [CONNECTED, SUSPENDED";
+    private static final Map<String, String> RACES = Map.of(
+            "FAILS Sessions: ", "wanted [SUSPENDED], got [CONNECTED, SUSPENDED",
+            "FAILS TestInterProcessMutex.testReentrant2Threads: ", "expected: <false> but was: <true>");
+
+    private static final int MOST_PLAYS = 4;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -90,15 +97,34 @@ class ZooKeeperConformanceTest {
     @MethodSource("runs")
     void aProgramForZooKeeperRunsUnchanged(String name, String cluster, TestReporter reporter) throws Exception {
         Ended ended = play(name, cluster, folder);
-        if (ended.printed().contains(LISTENED_EARLY)) {
-            System.out.println(name + " heard Curator's first event, which it does not expect: it is played again");
-            ended = play(name, cluster, Files.createDirectory(folder.resolve("again")));
+        for (int play = 2; play <= MOST_PLAYS && hasOnlyLostARace(ended.printed()); play++) {
+            System.out.println(name + " has lost a race of its own, and is played again");
+            ended = play(name, cluster, Files.createDirectory(folder.resolve("play-" + play)));
         }
 
         assertThat(ended.code())
                 .as("logs of the nodes in %s\n%s", folder, ended.printed())
                 .isZero();
         reporter.publishEntry("last line", ended.lastLine());
+    }
+
+    @Test
+    void aCaseIsPlayedAgainOnlyIfARaceExplainsAllItsFailures() {
+        String race = "ok a\nFAILS Sessions: noticed: wanted [SUSPENDED], got [CONNECTED, SUSPENDED, LOST]\n";
+
+        assertThat(hasOnlyLostARace(race + "FAILS Sessions: ends in time")).isTrue();
+        assertThat(hasOnlyLostARace(race + "FAILS Mutex: one holder")).isFalse();
+        assertThat(hasOnlyLostARace("FAILS Sessions: with its session")).isFalse();
+        assertThat(hasOnlyLostARace("ok a")).isFalse();
+    }
+
+    private static boolean hasOnlyLostARace(String printed) {
+        List<String> failures =
+                printed.lines().filter(line -> line.startsWith("FAILS")).toList();
+        return !failures.isEmpty()
+                && RACES.entrySet().stream()
+                        .anyMatch(race -> failures.get(0).contains(race.getValue())
+                                && failures.stream().allMatch(line -> line.startsWith(race.getKey())));
     }
 
     private static Ended play(String name, String cluster, Path folder) throws Exception {
