@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Programs that were made for ZooKeeper, each against a new cluster. The property {@code
  * murmuration.zk.cases} chooses cases, or parts such as {@code curator/Mutex}, and {@code
- * murmuration.zk.clusters} the clusters: both with commas, or {@code all}.
+ * murmuration.zk.clusters} the clusters: both with commas, or {@code all}. The cases and parts in
+ * {@code murmuration.zk.without} are left out.
  */
 @Tag("process")
 @ExtendWith(WholeMachine.class)
@@ -81,14 +82,22 @@ class ZooKeeperConformanceTest {
     static Stream<Arguments> runs() {
         List<String> clusters = chosen("murmuration.zk.clusters", ONE, List.of(ONE, THREE, KILLED));
         String given = System.getProperty("murmuration.zk.cases", "kazoo/basics");
+        List<String> without =
+                List.of(System.getProperty("murmuration.zk.without", "").split(",", -1));
         return Stream.of((given.equals("all") ? CASES : given).split(",", -1))
                 .flatMap(name -> clusters.stream()
-                        .flatMap(cluster -> parts(name, cluster).map(part -> Arguments.of(part, cluster))));
+                        .flatMap(cluster -> parts(name, cluster)
+                                .filter(part -> without.stream().noneMatch(other -> belongsTo(part, other)))
+                                .map(part -> Arguments.of(part, cluster))));
+    }
+
+    private static boolean belongsTo(String part, String name) {
+        return part.equals(name) || part.startsWith(name + "/");
     }
 
     private static Stream<String> parts(String name, String cluster) {
         if (cluster.equals(KILLED)) {
-            return SURVIVING.stream().filter(part -> part.equals(name) || part.startsWith(name + "/"));
+            return SURVIVING.stream().filter(part -> belongsTo(part, name));
         }
         return name.equals("published") ? PUBLISHED.stream() : Stream.of(name);
     }
