@@ -68,11 +68,13 @@ class ZooKeeperConformanceTest {
      * Races inside cases, which a busy machine can lose with any server: the start of the case's
      * failures, and what the first one says. {@code Sessions} adds its listener when the client is
      * connected, and can still get that event. In Curator's test, the holder releases the lock
-     * after ten seconds, just when the waiter is expected to give up.
+     * after ten seconds, just when the waiter is expected to give up. ZooKeeper's client reports a
+     * lost connection before it fails its queued calls, so the next command can be among them.
      */
     private static final Map<String, String> RACES = Map.of(
             "FAILS Sessions: ", "wanted [SUSPENDED], got [CONNECTED, SUSPENDED",
-            "FAILS TestInterProcessMutex.testReentrant2Threads: ", "expected: <false> but was: <true>");
+            "FAILS TestInterProcessMutex.testReentrant2Threads: ", "expected: <false> but was: <true>",
+            "FAILS request-too-large", "-> numChildren = 0\n    +> KeeperErrorCode = ConnectionLoss for /cli-big");
 
     private static final int MOST_PLAYS = 4;
 
@@ -125,11 +127,19 @@ class ZooKeeperConformanceTest {
         assertThat(hasOnlyLostARace(race + "FAILS Mutex: one holder")).isFalse();
         assertThat(hasOnlyLostARace("FAILS Sessions: with its session")).isFalse();
         assertThat(hasOnlyLostARace("ok a")).isFalse();
+
+        String differs = "FAILS request-too-large\n    -> numChildren = 0\n    +> ";
+        assertThat(hasOnlyLostARace(differs + "KeeperErrorCode = ConnectionLoss for /cli-big\nok b"))
+                .isTrue();
+        assertThat(hasOnlyLostARace(differs + "Node does not exist: /cli-big\nok b"))
+                .isFalse();
     }
 
     private static boolean hasOnlyLostARace(String printed) {
-        List<String> failures =
-                printed.lines().filter(line -> line.startsWith("FAILS")).toList();
+        // A failure goes on in indented lines.
+        List<String> failures = Stream.of(printed.split("\n(?! )", -1))
+                .filter(part -> part.startsWith("FAILS"))
+                .toList();
         return !failures.isEmpty()
                 && RACES.entrySet().stream()
                         .anyMatch(race -> failures.get(0).contains(race.getValue())
