@@ -9,6 +9,7 @@ import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.internal.worker.WorkerSettings;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -112,6 +113,7 @@ public final class EntityType<M> {
      * membership.
      */
     public EntityType<M> withDispatcher(DispatcherSelector dispatcher) {
+        Objects.requireNonNull(dispatcher, "dispatcher");
         return new EntityType<>(
                 new Kind<>(name(), type(), slots(), kind.behavior(), dispatcher), settings, idleTimeout, maxActive);
     }

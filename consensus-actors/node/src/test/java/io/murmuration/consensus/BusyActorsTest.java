@@ -170,6 +170,30 @@ class BusyActorsTest {
     }
 
     @Test
+    void aWorkerWhoseFactoryOutlastsItsSessionDoesNotStart() throws InterruptedException {
+        node.coordination.singleton(SingletonWorker.of("late", String.class, token -> {
+            seen.add("in the factory");
+            mayEnd.acquireUninterruptibly();
+            return Behaviors.setup(context -> {
+                seen.add("starts at node");
+                return Behaviors.empty();
+            });
+        }));
+        assertThat(next()).isEqualTo("in the factory");
+        worker(other, "late");
+        node.leave();
+        get(other.coordination
+                .leases()
+                .revoke(holder(WorkerNames.singleton("late")).session()));
+        assertThat(next()).isEqualTo("starts at other");
+
+        mayEnd.release();
+        node.close();
+
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
     void theSuccessorAlsoWaitsIfOtherCodeUsesUpTheTimeOfTheShutdown() throws InterruptedException {
         worker(node, "second").tell("is deaf");
         assertThat(List.of(next(), next())).containsExactly("starts at node", "is deaf at node");

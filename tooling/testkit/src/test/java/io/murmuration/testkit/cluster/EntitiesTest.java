@@ -35,6 +35,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import scala.NotImplementedError;
 
@@ -54,7 +56,7 @@ class EntitiesTest {
 
         @Override
         public ActorRef<String> replyTo() {
-            throw new AssertionError("cannot be written");
+            throw new NotImplementedError("cannot be written");
         }
     }
 
@@ -356,9 +358,10 @@ class EntitiesTest {
         assertThat(lives).hasSize(1);
     }
 
-    @Test
-    void aDispatcherThatIsNotConfiguredFailsEachAskAtOnce() {
-        options = type -> type.withDispatcher(DispatcherSelector.fromConfig("missing"));
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "malformed."})
+    void aDispatcherThatIsNotConfiguredFailsEachAskAtOnce(String name) {
+        options = type -> type.withDispatcher(DispatcherSelector.fromConfig(name));
         startAll();
 
         for (Node node : cluster.nodes()) {
@@ -373,12 +376,15 @@ class EntitiesTest {
             if (log.size() == 1) {
                 throw new AssertionError("as the test wants");
             }
+            if (log.size() == 2) {
+                throw new NotImplementedError("as the test wants");
+            }
             return Behaviors.empty();
         }));
 
         cluster.time().advance(Duration.ofSeconds(30));
 
-        assertThat(log).containsExactly("created", "created");
+        assertThat(log).containsExactly("created", "created", "created");
     }
 
     @Test

@@ -108,11 +108,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             run.region().tell(new Taken(entity));
             try {
                 opened = open(envelope, context);
-            } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-                // Scala throws undeclared checked exceptions.
+            } catch (Throwable e) {
                 run.shared()
                         .drops()
-                        .drop(envelope, Failure.dropped(Reason.MALFORMED, "the entity's node cannot read it: " + e));
+                        .drop(
+                                envelope,
+                                Failure.dropped(Reason.MALFORMED, "the entity's node cannot read it: " + describe(e)));
                 return Behaviors.same();
             }
         }
@@ -128,7 +129,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                                 envelope,
                                 run.busy().wasInterrupted()
                                         ? INTERRUPTED
-                                        : new Failure(Outcome.UNKNOWN, Reason.MACHINE, thrown.toString()));
+                                        : new Failure(Outcome.UNKNOWN, Reason.MACHINE, describe(thrown)));
             }
             return failed(thrown);
         } finally {
@@ -141,7 +142,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         Object message = content instanceof EntityMessage.Plain plain
                 ? plain.message()
                 : content.open(SerializationExtension.get(context.asJava().getSystem()));
-        return run.shared().type().type().cast(message);
+        return run.shared().type().type().cast(Objects.requireNonNull(message, "its serializer returned null"));
     }
 
     @Override
@@ -162,6 +163,19 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     private Behavior<Object> expired() {
         run.region().tell(new Expired(entity.slot()));
         return Behaviors.stopped();
+    }
+
+    /** Returns the text of what the application's code threw. Only a lack of memory is passed on. */
+    static String describe(Throwable thrown) {
+        if (thrown instanceof OutOfMemoryError error) {
+            throw error;
+        }
+        try {
+            return thrown.toString();
+        } catch (RuntimeException e) {
+            return thrown.getClass().getName() + ", whose message fails with "
+                    + e.getClass().getName();
+        }
     }
 
     /** Leaves those errors to Akka for which it ends the process. */

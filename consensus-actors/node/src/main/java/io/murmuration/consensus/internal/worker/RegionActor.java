@@ -1,6 +1,5 @@
 package io.murmuration.consensus.internal.worker;
 
-import akka.ConfigurationException;
 import akka.actor.Dropped;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
@@ -310,12 +309,12 @@ final class RegionActor<M> extends AbstractBehavior<Object>
         ActorRef<Object> actor;
         try {
             actor = getContext().spawn(EntityGuard.create(run, entity), nameOf(entity.id()), type.props());
-        } catch (ConfigurationException e) {
+        } catch (RuntimeException e) {
             LOG.error(
                     "entity not started: entities={} id={} reason={}",
                     type.name(),
                     ShownText.one(entity.id()),
-                    e.getMessage());
+                    e.getCause() == null ? e.getMessage() : e.getMessage() + ": " + e.getCause());
             // The region treats it as an entity that has stopped before its first message.
             actor = getContext().spawnAnonymous(Behaviors.stopped());
         }

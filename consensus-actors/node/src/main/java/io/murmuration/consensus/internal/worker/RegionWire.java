@@ -76,14 +76,15 @@ final class RegionWire {
             return envelope;
         }
         Envelope<EntityMessage> packed;
+        long size;
         try {
             packed = new Envelope<>(
                     envelope.slot(),
                     envelope.token(),
                     envelope.id(),
                     plain.pack(SerializationExtension.get(system), resolver));
-        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-            // Scala throws undeclared checked exceptions.
+            size = EntitySerializer.size(packed); // fails if the serializer has returned null
+        } catch (Throwable e) {
             drops.drop(
                     envelope,
                     Failure.dropped(
@@ -91,10 +92,10 @@ final class RegionWire {
                             "a " + plain.message().getClass().getName()
                                     + " cannot be serialized for another node; it needs WireMessage,"
                                     + " or a serializer of its own: "
-                                    + e));
+                                    + EntityGuard.describe(e)));
             return null;
         }
-        if (EntitySerializer.size(packed) > maxBytes) {
+        if (size > maxBytes) {
             drops.drop(envelope, Failure.dropped(Reason.TOO_LARGE, UndeliveredActor.tooLarge(plain.message(), system)));
             return null;
         }

@@ -173,6 +173,15 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
         ActorRef<Object> self = getContext().getSelf();
         try {
             Behavior<M> behavior = plan.behavior().apply(leadership.epoch());
+            if (!leadership.isValid()) {
+                // A slow factory can outlast the session.
+                LOG.warn(
+                        "worker not started, its session may have expired: worker={} token={}",
+                        plan.worker(),
+                        leadership.epoch());
+                self.tell(new RunEnded(run));
+                return;
+            }
             ActorRef<M> child = getContext()
                     .spawn(
                             LeadershipInterceptor.around(
@@ -180,7 +189,9 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
                             "run-" + run);
             getContext().watchWith(child, new RunEnded(run));
             workerMailbox.running(child);
-        } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+        } catch (OutOfMemoryError e) {
+            throw e;
+        } catch (Throwable e) {
             LOG.error(
                     "worker not started, its behavior cannot be created: worker={} token={}",
                     plan.worker(),
