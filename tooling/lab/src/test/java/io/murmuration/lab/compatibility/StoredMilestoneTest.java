@@ -48,10 +48,12 @@ class StoredMilestoneTest {
         try (Murmuration node = open(folder.resolve(directory))) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 2, 1, 1, 1, 1));
+            // This comes first, because the claimed item is ready again when its session has expired.
+            take(mail, List.of("urgent", "ready"));
             if (milestone >= 3) {
                 ThirdMilestone.checkReopened(node, folder);
             }
-            checkAll(node, mail, List.of("urgent", "ready"));
+            checkAll(node, mail);
         }
     }
 
@@ -68,7 +70,8 @@ class StoredMilestoneTest {
             if (milestone >= 3) {
                 ThirdMilestone.checkRestored(node);
             }
-            checkAll(node, mail, List.of("claimed", "urgent", "ready"));
+            take(mail, List.of("claimed", "urgent", "ready"));
+            checkAll(node, mail);
         }
     }
 
@@ -90,10 +93,13 @@ class StoredMilestoneTest {
         return node;
     }
 
-    private static void checkAll(Murmuration node, Queue mail, List<String> items) throws Exception {
+    private static void take(Queue mail, List<String> items) throws Exception {
         for (String item : items) {
             assertThat(mail.poll(Duration.ofMinutes(1)).orElseThrow().text()).isEqualTo(item);
         }
+    }
+
+    private static void checkAll(Murmuration node, Queue mail) throws Exception {
         assertThat(get(mail.deadItems(9))).singleElement().satisfies(dead -> {
             assertThat(dead.content()).isEqualTo(Bytes.of("dead"));
             assertThat(dead.deliveries()).isEqualTo(1);

@@ -39,7 +39,7 @@ record PlainHttps(String base, ClientAccess access) {
         connection.setHostnameVerifier((host, session) -> true);
         connection.setRequestMethod(method);
         connection.setConnectTimeout(10_000);
-        connection.setReadTimeout(20_000);
+        connection.setReadTimeout(120_000); // a node hashes passwords slowly on a busy machine
         headers.forEach(connection::setRequestProperty);
         if (!text.isEmpty()) {
             connection.setDoOutput(true);
