@@ -46,7 +46,7 @@ final class LogOpening {
                 throw refused(disk, Reason.NOT_EMPTY, "the directory already contains a log: open it");
             }
             refuseUnlessLeftover(disk, names);
-            refuseUnlessUsable(disk, Math.min(LEAST_BYTES, 2L * settings.segmentBytes()));
+            refuseUnlessRoom(disk, settings, 0);
             lock(disk);
             for (String name : names) {
                 if (!name.equals(FileNames.LOCK)) {
@@ -173,6 +173,10 @@ final class LogOpening {
         if (found.replicaId() != expected.replicaId()) {
             throw refused(disk, Reason.OTHER_REPLICA, "the log belongs to " + found + ", not to " + expected);
         }
+    }
+
+    static void refuseUnlessRoom(Disk disk, LogSettings settings, long stateBytes) throws IOException {
+        refuseUnlessUsable(disk, Math.min(LEAST_BYTES, 2L * settings.segmentBytes()) + stateBytes);
     }
 
     private static void refuseUnlessUsable(Disk disk, long neededBytes) throws IOException {

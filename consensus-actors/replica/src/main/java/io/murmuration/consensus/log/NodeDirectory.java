@@ -211,6 +211,11 @@ public final class NodeDirectory implements AutoCloseable {
         return place.top().place();
     }
 
+    /** Throws {@link LogRefusedException} unless a new log with a state of this size has room. */
+    public void refuseUnlessRoom(LogSettings settings, long stateBytes) throws IOException {
+        LogOpening.refuseUnlessRoom(place.top(), settings, stateBytes);
+    }
+
     /** Returns whether its files take heap and end with the process. */
     public boolean isInHeap() {
         return place.top().isInHeap();

@@ -170,6 +170,12 @@ public final class TransientBackups implements BackupPlace {
         }
     }
 
+    /** Returns the size of a backup that can be opened. */
+    public long sizeOf(String name) throws IOException {
+        open(name).close();
+        return Files.size(folder.resolve(name));
+    }
+
     private Backup.Summary verify(String name) throws IOException {
         try (InputStream in = stream(name)) {
             Backup.Summary summary = Backup.verify(in);

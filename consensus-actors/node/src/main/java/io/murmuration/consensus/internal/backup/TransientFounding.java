@@ -92,16 +92,11 @@ public record TransientFounding(
      */
     public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups)
             throws IOException {
-        createLogs(directory, settings, replica, withGroups, Long.MAX_VALUE);
-        directory.found(clusterId, replica);
+        found(directory, settings, replica, withGroups, Long.MAX_VALUE);
     }
 
-    /**
-     * Does the same, but leaves the identity to the caller. Throws an {@link IOException} if the
-     * store needs more heap than this.
-     */
-    public void createLogs(
-            NodeDirectory directory, LogSettings settings, long replica, boolean withGroups, long mostBytes)
+    /** Does the same, and throws an {@link IOException} if the store needs more heap than this. */
+    public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups, long mostBytes)
             throws IOException {
         ReplicaAddress self = founders.stream()
                 .filter(each -> each.replica() == replica)
@@ -119,6 +114,7 @@ public record TransientFounding(
                 }
             });
         }
+        directory.found(clusterId, replica);
     }
 
     private static void read(Source backup, BackupReader.Taker taker) throws IOException {

@@ -52,7 +52,8 @@ final class TransientStorage {
     /**
      * Sets the files of a crashed process aside if their cluster is over (T-8).
      *
-     * @param patience for the one small file that this reads; a network file system can hang
+     * @param patience after which the node says that it waits. It cannot go on without an answer,
+     *     because it might then serve beside the cluster that has replaced its own.
      */
     void leaveFormerCluster(Duration patience) {
         TransientBackups folder = backups;
@@ -65,19 +66,29 @@ final class TransientStorage {
         reader.start();
         String why;
         try {
-            if (isOver.get(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (await(isOver, patience)) {
                 setAside("Cluster " + Long.toHexString(former.clusterId()) + " is over, as the backup folder says");
             }
             return;
         } catch (ExecutionException e) {
             why = e.getCause() instanceof IOException failed ? FileErrors.text(failed) : String.valueOf(e.getCause());
-        } catch (TimeoutException e) {
-            why = "it has not answered for " + patience.toSeconds() + " s";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the node was interrupted while it read the backup folder", e);
         }
         LOG.warn("the backup folder does not say whether this cluster is over: reason={}", why);
+    }
+
+    private static boolean await(FutureTask<Boolean> isOver, Duration patience)
+            throws InterruptedException, ExecutionException {
+        try {
+            return isOver.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            LOG.warn(
+                    "this node waits for the backup folder to say whether its cluster is over: waited={} s",
+                    patience.toSeconds());
+            return isOver.get();
+        }
     }
 
     /**
@@ -190,26 +201,27 @@ final class TransientStorage {
             throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
         }
         accept(acceptance);
+        // The record ends the former cluster, so a founder without room writes none. It comes before
+        // the logs, which take long: an instance of that cluster that returns meanwhile must see it.
+        if (backups != null) {
+            directory.refuseUnlessRoom(log, folder == null ? 0 : folder.sizeOf(origin.backup()));
+            if (folder != null) {
+                folder.foundedFrom(origin.backup());
+            }
+            backups.began(acceptance.clusterId());
+        }
         new TransientFounding(
                         acceptance.clusterId(),
                         acceptance.replicas(),
                         origin.startMicros(),
                         folder == null ? null : () -> folder.open(origin.backup()),
                         origin.isFinal())
-                .createLogs(
+                .found(
                         directory,
                         log,
                         acceptance.replicaOf(node),
                         acceptance.proposer().equals(node),
                         mostBytes);
-        // The record ends the former cluster, so a founder that cannot create its logs writes none.
-        if (folder != null) {
-            folder.foundedFrom(origin.backup());
-        }
-        if (backups != null) {
-            backups.began(acceptance.clusterId());
-        }
-        directory.found(acceptance.clusterId(), acceptance.replicaOf(node));
         logOrigin(origin);
     }
 

@@ -84,8 +84,8 @@ class TransientFoundingTest {
         NodeDirectory directory = accepted(new MemoryDirectory("n1"));
 
         assertThatIOException()
-                .isThrownBy(() -> from(() -> new ByteArrayInputStream(file))
-                        .createLogs(directory, LogSettings.DEFAULT, 1, true, 10))
+                .isThrownBy(() ->
+                        from(() -> new ByteArrayInputStream(file)).found(directory, LogSettings.DEFAULT, 1, true, 10))
                 .withMessageContaining("heap");
     }
 
