@@ -48,7 +48,7 @@ class StoredMilestoneTest {
         try (Murmuration node = open(folder.resolve(directory))) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 2, 1, 1, 1, 1));
-            // This comes first, because the claimed item is ready again when its session has expired.
+            // This comes first: the claimed item is ready again when its session has expired.
             take(mail, List.of("urgent", "ready"));
             if (milestone >= 3) {
                 ThirdMilestone.checkReopened(node, folder);

@@ -201,8 +201,8 @@ final class TransientStorage {
             throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
         }
         accept(acceptance);
-        // The record ends the former cluster, so a founder without room writes none. It comes before
-        // the logs, which take long: an instance of that cluster that returns meanwhile must see it.
+        // The record ends the former cluster, so a founder without room writes none. It comes
+        // before the logs, which take long: a former instance that returns meanwhile must see it.
         if (backups != null) {
             directory.refuseUnlessRoom(log, folder == null ? 0 : folder.sizeOf(origin.backup()));
             if (folder != null) {

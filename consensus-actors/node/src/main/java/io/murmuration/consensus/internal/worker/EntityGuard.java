@@ -165,7 +165,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         return Behaviors.stopped();
     }
 
-    /** Returns the text of what the application's code threw. Only a lack of memory is passed on. */
+    /** Returns the text of what the application threw. Only a lack of memory is passed on. */
     static String describe(Throwable thrown) {
         if (thrown instanceof OutOfMemoryError error) {
             throw error;
