@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.murmuration.failuredetector.PauseMeter.Settings;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PauseMeterTest {
@@ -124,6 +125,7 @@ class PauseMeterTest {
      * more than a quarter.
      */
     @Test
+    @Tag("slow")
     void anHourOfPausesUsuallyGivesTheSilenceWithinAQuarter() {
         double exact = new PauseProfile(150e6, 0.9, 60).silenceAt(0.002);
         int withinQuarter = 0;

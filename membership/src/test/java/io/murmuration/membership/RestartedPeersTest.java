@@ -56,6 +56,7 @@ class RestartedPeersTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeIsReachedAtTheAddressOfOneThatStoppedInOrder() {
         try (TestNode stays = TestNode.start("a", "").joined();
                 TestNode second = TestNode.start("c", "akka.remote.artery.canonical.port = " + quarantinedPort(stays))

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -170,6 +171,7 @@ class ElectionTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaderLeadsForLongerThanItsSessionWouldLiveUnconfirmed() throws InterruptedException {
         Election election = node.coordination.election("long");
         Heard heard = new Heard();

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -174,6 +175,7 @@ class SingletonWorkerTest {
     }
 
     @Test
+    @Tag("slow")
     void aMessageThatIsTooLargeForRemotingIsReportedAsLost() throws InterruptedException {
         start("a", "b", "c");
         Map<String, ActorRef<Command>> proxies = everywhere();

@@ -25,6 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -110,6 +111,7 @@ class ThreeNodesTest {
     }
 
     @Test
+    @Tag("slow")
     void aNodeThatComesLaterLearnsAndAClientOnlyAsks() {
         three();
         get(nodes.get(0).coordination.kv().put("before", "1"));
@@ -211,6 +213,7 @@ class ThreeNodesTest {
     }
 
     @Test
+    @Tag("slow")
     void anApplicationsGroupHasAReplicaOnEachNodeThatRunsIt() {
         three();
         List<ReplicatedGroup<String, Long>> counters = new ArrayList<>();

@@ -294,6 +294,7 @@ class DeploymentsTest {
 
     /** Processes crash and start anew in partitions, of which the views know late or never. */
     @Test
+    @Tag("slow")
     void crashesInPartitionsNeverCountAnythingTwice() {
         for (int seed = 0; seed < SEEDS; seed++) {
             replicas = new Replicas(seed, new Replication.Limits(100_000, 512, 4));

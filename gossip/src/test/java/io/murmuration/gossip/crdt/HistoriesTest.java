@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random histories with partitions, loss, duplication, reordering, wrong clocks and restarts. */
@@ -23,6 +24,7 @@ class HistoriesTest {
     private static final List<Name> NAMES = List.of(Replicas.REGISTER, Replicas.SET, Replicas.MAP);
 
     @Test
+    @Tag("slow")
     void eachMemberShowsWhatTheModelSaysOfTheWritesItHasSeenAndAllConverge() {
         int excused = 0;
         for (int seed = 0; seed < SEEDS; seed++) {

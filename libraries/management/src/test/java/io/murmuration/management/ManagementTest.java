@@ -40,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -164,6 +165,7 @@ class ManagementTest {
     }
 
     @Test
+    @Tag("slow")
     void theLeaderHasTheMetricsOfQueuesAndJobs() throws Exception {
         ActorSystem<Void> service = service(ON + STORE);
         try {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -411,6 +412,7 @@ class StoreQueueTest {
     /** Compares random commands with {@link NaiveQueue}, also across snapshots. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @Tag("slow")
     void queuesBehaveLikeANaiveOne(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         NaiveQueue naive = new NaiveQueue();

@@ -66,6 +66,7 @@ class NodeMessagesTest {
                 "--http LONG:7180 | --http | no address is known",
                 "--config no-such-file.conf | --config | there is no such file"
             })
+    @Tag("slow")
     void theSettingAndTheCauseAreNamed(String arguments, String setting, String cause) {
         String[] given = arguments.replace("LONG", NOWHERE).split(" ", -1);
         List<String> all = new ArrayList<>(List.of(given));

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -275,6 +276,7 @@ class MurmurationTest {
     /** The node sends no response before the commands have timed out. */
     @ParameterizedTest
     @ValueSource(strings = {"lock a --timeout 1s", "lock a --timeout 0s", "elect campaign a --timeout 100ms"})
+    @Tag("slow")
     void aTimeOutAppliesIfTheNodeDoesNotRespond(String line) throws IOException {
         CountDownLatch timedOut = new CountDownLatch(1);
         HttpServer silent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -124,6 +124,7 @@ class CommandLineTest {
     }
 
     @Test
+    @Tag("slow")
     void exitCodesMeanTheSame(LoneNode node, @TempDir Path empty) {
         SoftAssertions codes = new SoftAssertions();
         String at = "--http=" + node.http();
@@ -142,6 +143,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({"NO_QUORUM, NOT_DONE", "DEADLINE, NOT_DONE", "NO_QUORUM, UNKNOWN"})
+    @Tag("slow")
     void anUnknownResultHasItsOwnExitCode(Reason reason, Outcome outcome) throws IOException {
         TroubledNode node = new TroubledNode(new CoordinationException(outcome, reason, "no majority answers", 0));
         SoftAssertions codes = new SoftAssertions();

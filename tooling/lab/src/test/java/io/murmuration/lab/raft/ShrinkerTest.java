@@ -9,6 +9,7 @@ import io.murmuration.lab.simulation.Timeline;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The planted bug: clocks go further apart than leases are told to bear. */
@@ -25,6 +26,7 @@ class ShrinkerTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailureShrinksToFewFaultsThatFailTheSameWayAndTellsWhy() {
         SeedRun failed = brokenLease().orElseThrow();
 

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class RecordPartTest {
     }
 
     @Test
+    @Tag("slow")
     void theRingIsBoundedAndKeepsIncidents() throws IOException {
         steps(0, 1_000);
         core.incident();

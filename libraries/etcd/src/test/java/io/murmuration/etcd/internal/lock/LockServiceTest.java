@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -272,6 +273,7 @@ class LockServiceTest {
 
     /** Calls for a lock or an election are given up at any time, and repeated at any node. */
     @Test
+    @Tag("slow")
     void noTwoLeasesHoldAtOnceWhileCallsAreRepeatedInPartitions() {
         List<MemoryPort> ports = cluster.nodes().stream()
                 .map(each -> new MemoryPort(cluster, each))

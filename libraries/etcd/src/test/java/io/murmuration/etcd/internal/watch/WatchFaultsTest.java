@@ -11,6 +11,7 @@ import io.murmuration.testkit.cluster.ClusterSettings;
 import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WatchFaultsTest {
@@ -18,6 +19,7 @@ class WatchFaultsTest {
     private static final Map<String, String> HAS_LEADER = Map.of("hasleader", "true");
 
     @Test
+    @Tag("slow")
     void watchesSurviveTheLeaderAndOnlyThoseThatNeedOneEndWithoutAMajority() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             Node own = cluster.follower();

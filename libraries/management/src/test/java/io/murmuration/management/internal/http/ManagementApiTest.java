@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -268,6 +269,7 @@ class ManagementApiTest {
 
     /** Those that have closed their streams just before do not count either. */
     @Test
+    @Tag("slow")
     void clientsThatSendHalfARequestKeepNobodyOut() throws IOException {
         for (int i = 0; i < 10; i++) {
             ask("GET", "/members/events").close();

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.Address;
@@ -323,6 +324,7 @@ class DnsServerTest {
 
     @Test
     @Timeout(120)
+    @Tag("slow")
     void clientsThatDoNotReadTheirAnswersMakeRoomForOthers() throws IOException {
         for (int i = 0; i < 500; i++) {
             add("large", "10.1." + i / 250 + "." + i % 250, 80);

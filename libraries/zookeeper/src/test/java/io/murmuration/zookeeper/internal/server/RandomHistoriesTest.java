@@ -53,6 +53,7 @@ class RandomHistoriesTest {
     }
 
     @Test
+    @Tag("slow")
     void aHistoryWithEachFaultHolds() {
         run(1, List.of(Fault.values()));
 
