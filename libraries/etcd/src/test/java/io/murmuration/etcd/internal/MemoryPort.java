@@ -70,6 +70,11 @@ public final class MemoryPort {
         return cluster.await(services.methods().pageAt(path).apply(Map.of()));
     }
 
+    /** Makes calls with no step of the nodes between them, as the test's thread cannot. */
+    public void atOnce(Runnable calls) {
+        cluster.await(CompletableFuture.runAsync(calls, thread));
+    }
+
     /** Opens a call of any kind, and lets no time pass. */
     public <R extends Message> Client<R> open(String method, Map<String, String> metadata) {
         return new Client<>(Objects.requireNonNull(services.methods().named(method), method), metadata);

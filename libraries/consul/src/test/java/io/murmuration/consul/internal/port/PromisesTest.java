@@ -124,10 +124,12 @@ class PromisesTest {
     @Test
     void aDeregistrationSucceedsAgainWhileTheFirstIsPublished() {
         one.register(WEB);
-        CompletableFuture<TestPort.Reply> firstReply = one.send("PUT", "agent/service/deregister/web", "");
         List<CompletableFuture<TestPort.Reply>> replies = new CopyOnWriteArrayList<>();
-        deregisterUntil(firstReply, replies);
-        cluster.await(firstReply);
+        // On the cluster's thread, so that the second is sent before the first is answered.
+        cluster.await(CompletableFuture.runAsync(
+                () -> deregisterUntil(one.send("PUT", "agent/service/deregister/web", ""), replies),
+                first.system().executionContext()));
+        pass(1);
         assertThat(replies)
                 .map(reply -> cluster.await(reply).status())
                 .contains(200)

@@ -92,10 +92,12 @@ class WholeReadTest {
         MemoryPort.Client<RangeResponse> client = port.open("etcdserverpb.KV/Range", Map.of());
         long sent = cluster.await(coordination.kv().status()).revision();
 
-        client.request(KvClient.parse(ALL, RangeRequest.class)).endRequests();
-        var unused = coordination.kv().get("a").thenRun(() -> {
-            coordination.kv().put("d", "");
-            coordination.kv().compact(sent + 1);
+        port.atOnce(() -> {
+            client.request(KvClient.parse(ALL, RangeRequest.class)).endRequests();
+            var unused = coordination.kv().get("a").thenRun(() -> {
+                coordination.kv().put("d", "");
+                coordination.kv().compact(sent + 1);
+            });
         });
 
         assertThat(keys(client.await(0))).containsExactly("a", "b", "c", "d");

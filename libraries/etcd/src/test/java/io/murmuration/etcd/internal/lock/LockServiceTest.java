@@ -95,8 +95,10 @@ class LockServiceTest {
     void aCallThatIsCancelledAtOnceLeavesNoKeyAndTakesNoneFromAHolder() {
         lock("held", lease(0x31));
 
-        open("v3lockpb.Lock/Lock", request("held", 0x31)).cancel();
-        open("v3lockpb.Lock/Lock", request("free", 0x31)).cancel();
+        port.atOnce(() -> {
+            open("v3lockpb.Lock/Lock", request("held", 0x31)).cancel();
+            open("v3lockpb.Lock/Lock", request("free", 0x31)).cancel();
+        });
         settle();
 
         assertThat(keys("held")).containsExactly("held/31");
