@@ -44,6 +44,8 @@ class HeapCountTest {
                         collector,
                         "-Xmx256m",
                         "-XX:MarkSweepDeadRatio=0",
+                        // A thread's first object after a collection would count as a whole buffer.
+                        "-XX:-UseTLAB",
                         "-cp",
                         classes,
                         Measure.class.getName())
