@@ -135,8 +135,10 @@ class TransientInstancesTest {
             try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 port = free.getLocalPort();
             }
-            Process small = withSmallHeap(seed(old), port, folder.resolve("log"));
+            Path log = folder.resolve("log");
+            Process small = withSmallHeap(seed(old), port, log);
             try {
+                awaitStart(small, port, log);
                 await().atMost(PATIENCE)
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .untilAsserted(() -> assertThat(readiness(port))
@@ -180,6 +182,16 @@ class TransientInstancesTest {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
+    }
+
+    /** A start takes seconds of a processor, which a busy machine may give over minutes. */
+    private static void awaitStart(Process application, int port, Path log) {
+        await().atMost(Duration.ofMinutes(10))
+                .failFast(() -> assertThat(application.isAlive())
+                        .as(Files.readString(log))
+                        .isTrue())
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> !readiness(port).isEmpty());
     }
 
     private static String readiness(int port) throws IOException, InterruptedException {
