@@ -116,7 +116,7 @@
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <!-- Tests with real nodes wait most of the time: two test classes run at once. A small module takes one JVM. -->
     <test.jvm.forks>2</test.jvm.forks>
-    <!-- `.ci/run all` tests the lab in one build, and the other modules in a second one. -->
+    <!-- `.ci/run all` tests the lab in a build of its own, after the other modules. -->
     <test.skip.lab>false</test.skip.lab>
     <test.skip.others>false</test.skip.others>
     <skipTests>${test.skip.others}</skipTests>
