@@ -2,6 +2,7 @@ package io.murmuration.consensus.log;
 
 import io.murmuration.consensus.log.LogRefusedException.Reason;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.DiskSpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,8 @@ final class LogOpening {
 
     /** The free space that a new log asks for. */
     private static final long LEAST_BYTES = 16 << 20;
+    /** The blocks of a log's folder and identity, and of its snapshot's header. */
+    private static final long SMALL_FILES_BYTES = 64 << 10;
 
     final Disk disk;
     final LogSettings settings;
@@ -46,7 +49,7 @@ final class LogOpening {
                 throw refused(disk, Reason.NOT_EMPTY, "the directory already contains a log: open it");
             }
             refuseUnlessLeftover(disk, names);
-            refuseUnlessRoom(disk, settings, 0);
+            refuseUnlessRoom(disk, settings, 1, 0);
             lock(disk);
             for (String name : names) {
                 if (!name.equals(FileNames.LOCK)) {
@@ -175,8 +178,11 @@ final class LogOpening {
         }
     }
 
-    static void refuseUnlessRoom(Disk disk, LogSettings settings, long stateBytes) throws IOException {
-        refuseUnlessUsable(disk, Math.min(LEAST_BYTES, 2L * settings.segmentBytes()) + stateBytes);
+    static void refuseUnlessRoom(Disk disk, LogSettings settings, int logs, long stateBytes) throws IOException {
+        // The last log must find its room beside the first segments of the others.
+        long first = SegmentPool.sizeBytes(1, settings.segmentBytes(), new DiskSpace(disk.freeBytes(), 0));
+        long others = (logs - 1) * (first + SMALL_FILES_BYTES);
+        refuseUnlessUsable(disk, Math.min(LEAST_BYTES, 2L * settings.segmentBytes()) + others + stateBytes);
     }
 
     private static void refuseUnlessUsable(Disk disk, long neededBytes) throws IOException {

@@ -211,9 +211,9 @@ public final class NodeDirectory implements AutoCloseable {
         return place.top().place();
     }
 
-    /** Throws {@link LogRefusedException} unless a new log with a state of this size has room. */
-    public void refuseUnlessRoom(LogSettings settings, long stateBytes) throws IOException {
-        LogOpening.refuseUnlessRoom(place.top(), settings, stateBytes);
+    /** Throws {@link LogRefusedException} unless so many new logs, and their state, have room. */
+    public void refuseUnlessRoom(LogSettings settings, int logs, long stateBytes) throws IOException {
+        LogOpening.refuseUnlessRoom(place.top(), settings, logs, stateBytes);
     }
 
     /** Returns whether its files take heap and end with the process. */

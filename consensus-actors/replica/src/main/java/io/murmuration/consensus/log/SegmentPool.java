@@ -98,7 +98,7 @@ final class SegmentPool {
         deleteSpares(0);
         synchronized (this) {
             Segment ready = next;
-            if (ready != null && ready.file().sizeBytes() > 2 * sizeBytes(ready.number(), space)) {
+            if (ready != null && ready.file().sizeBytes() > 2 * sizeBytes(ready.number(), segmentBytes, space)) {
                 next = null;
                 delete(ready);
                 disk.syncDirectory();
@@ -164,7 +164,7 @@ final class SegmentPool {
      * Returns the size of a new segment. The first one is small, so that a new node is ready soon
      * and takes little disk space. Each of the next is twice as large as the one before.
      */
-    private long sizeBytes(long number, DiskSpace space) {
+    static long sizeBytes(long number, int segmentBytes, DiskSpace space) {
         long usual = number > DOUBLINGS ? segmentBytes : Math.min(segmentBytes, FIRST_BYTES << (number - 1));
         return Math.min(usual, Math.max(LEAST_BYTES, Long.highestOneBit(space.segmentBytes())));
     }
@@ -176,7 +176,7 @@ final class SegmentPool {
     private Segment prepare(long number, ToLongFunction<DiskSpace> reserve) throws IOException {
         String temporary = SegmentHeader.temporaryName(number);
         DiskSpace space = disk.space();
-        long size = sizeBytes(number, space);
+        long size = sizeBytes(number, segmentBytes, space);
         int oldSalt = 0;
         Segment spare = spares.pollFirst();
         if (spare != null && spare.file().sizeBytes() == size) {

@@ -295,6 +295,19 @@ public final class TransientBackups implements BackupPlace {
         }
     }
 
+    /** Returns the cluster that began last, even if it has ended. It is empty if none has begun. */
+    public String latest() throws IOException {
+        List<String> ids = clusters();
+        ids.removeIf(familyOf(ENDED)::equals);
+        return ids.isEmpty() ? "" : ids.get(ids.size() - 1);
+    }
+
+    /** Returns whether only that cluster can have begun since {@link #latest} returned this. */
+    public boolean isNext(long cluster, String latest) throws IOException {
+        String now = latest();
+        return now.equals(latest) || now.equals(familyOf(cluster));
+    }
+
     /** Records that a cluster is over. If another is the present one, it stays that. */
     public void ended(long cluster) throws IOException {
         List<String> ids = clusters();

@@ -64,16 +64,33 @@ public record TransientFounding(
         if (backup != null) {
             // The checksum is at the end, and only checked bytes are decoded.
             read(backup, (group, content) -> {});
-            read(backup, (group, content) -> {
-                if (group.name().equals(Coordination.STORE)) {
-                    former.read(group, content, mostBytes);
-                } else {
-                    others.add(group.name());
-                }
-            });
+            others.addAll(load(backup, former, mostBytes));
         }
         return former.continued(founders, new RevisionContinuation(startMicros, isFinal))
                 .snapshot();
+    }
+
+    /**
+     * Loads the store of a backup whose checksum is right, and forgets it again.
+     *
+     * @return the number of the groups of applications
+     * @throws IOException if the store needs more heap than this, or is of a newer release
+     */
+    public static int tryOut(Source backup, long mostBytes) throws IOException {
+        return load(backup, new FormerStore(), mostBytes).size();
+    }
+
+    /** Returns the names of the groups of applications. */
+    private static List<String> load(Source backup, FormerStore into, long mostBytes) throws IOException {
+        List<String> others = new ArrayList<>();
+        read(backup, (group, content) -> {
+            if (group.name().equals(Coordination.STORE)) {
+                into.read(group, content, mostBytes);
+            } else {
+                others.add(group.name());
+            }
+        });
+        return others;
     }
 
     /**

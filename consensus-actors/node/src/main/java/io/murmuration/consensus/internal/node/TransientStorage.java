@@ -40,6 +40,10 @@ final class TransientStorage {
     private final long mostBytes;
     private final @Nullable TransientBackups backups;
     private volatile Optional<Best> best = Optional.empty();
+    /** The groups of applications in the best backup. */
+    private volatile int groups;
+    /** The cluster that had begun last when the best backup was chosen; null before that. */
+    private volatile @Nullable String latest;
 
     TransientStorage(CoordinationSettings settings, String cluster, NodeDirectory directory) {
         this.directory = directory;
@@ -153,13 +157,18 @@ final class TransientStorage {
     Origin origin(long wallMicros) throws IOException {
         if (backups != null) {
             backups.checkWritable();
+            latest = backups.latest();
             best = backups.best();
-            if (best.isPresent()) {
-                backups.checkFits(best.get(), mostBytes);
-            }
+            groups = best.isEmpty() ? 0 : tryOut(backups, best.get());
         }
         return best.map(found -> new Origin(wallMicros, found.name(), found.isFinal()))
                 .orElse(new Origin(wallMicros, "", false));
+    }
+
+    /** A founder that cannot load the backup must know that before it ends the former cluster. */
+    private int tryOut(TransientBackups folder, Best backup) throws IOException {
+        folder.checkFits(backup, mostBytes);
+        return TransientFounding.tryOut(() -> folder.open(backup.name()), mostBytes);
     }
 
     /** Stores an acceptance in the place of an earlier one. */
@@ -201,14 +210,10 @@ final class TransientStorage {
             throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
         }
         accept(acceptance);
-        // The record ends the former cluster, so a founder without room writes none. It comes
-        // before the logs, which take long: a former instance that returns meanwhile must see it.
+        boolean proposes = acceptance.proposer().equals(node);
+        // The logs take long, and a former instance that returns meanwhile must see the record.
         if (backups != null) {
-            directory.refuseUnlessRoom(log, folder == null ? 0 : folder.sizeOf(origin.backup()));
-            if (folder != null) {
-                folder.foundedFrom(origin.backup());
-            }
-            backups.began(acceptance.clusterId());
+            record(backups, acceptance.clusterId(), origin.backup(), proposes);
         }
         new TransientFounding(
                         acceptance.clusterId(),
@@ -216,13 +221,25 @@ final class TransientStorage {
                         origin.startMicros(),
                         folder == null ? null : () -> folder.open(origin.backup()),
                         origin.isFinal())
-                .found(
-                        directory,
-                        log,
-                        acceptance.replicaOf(node),
-                        acceptance.proposer().equals(node),
-                        mostBytes);
+                .found(directory, log, acceptance.replicaOf(node), proposes, mostBytes);
         logOrigin(origin);
+    }
+
+    /** The record ends the former cluster, so a founder that lacks room or is late writes none. */
+    private void record(TransientBackups folder, long cluster, String backup, boolean proposes) throws IOException {
+        // Logs that a crash has left had their room, and take it now.
+        if (directory.groups().isEmpty()) {
+            directory.refuseUnlessRoom(log, proposes ? 1 + groups : 1, backup.isEmpty() ? 0 : folder.sizeOf(backup));
+        }
+        String before = latest;
+        if (proposes && before != null && !folder.isNext(cluster, before)) {
+            throw new IOException("the backup folder says that another cluster began after this node had chosen its"
+                    + " backup. Stop this instance");
+        }
+        if (!backup.isEmpty()) {
+            folder.foundedFrom(backup);
+        }
+        folder.began(cluster);
     }
 
     private void logOrigin(Origin origin) {

@@ -87,6 +87,9 @@ class TransientFoundingTest {
                 .isThrownBy(() ->
                         from(() -> new ByteArrayInputStream(file)).found(directory, LogSettings.DEFAULT, 1, true, 10))
                 .withMessageContaining("heap");
+        assertThatIOException()
+                .isThrownBy(() -> TransientFounding.tryOut(() -> new ByteArrayInputStream(file), 10))
+                .withMessageContaining("heap");
     }
 
     private record Read(SnapshotMeta meta, Bytes content) {
