@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
@@ -191,6 +192,37 @@ class BusyActorsTest {
         node.close();
 
         assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void aBehaviorThatIsCreatedTooLateForAWorkerGetsOnlyPostStop() throws InterruptedException {
+        ActorRef<String> worker = node.coordination.singleton(SingletonWorker.of("port", String.class, token -> {
+            seen.add("in the factory");
+            mayEnd.acquireUninterruptibly();
+            return releasing();
+        }));
+        assertThat(next()).isEqualTo("in the factory");
+        worker.tell("too late");
+        node.leave();
+        get(other.coordination
+                .leases()
+                .revoke(holder(WorkerNames.singleton("port")).session()));
+
+        mayEnd.release();
+
+        assertThat(next()).isEqualTo("released");
+    }
+
+    private Behavior<String> releasing() {
+        return Behaviors.receive(
+                (context, message) -> {
+                    seen.add(message);
+                    return Behaviors.same();
+                },
+                (context, signal) -> {
+                    seen.add(signal instanceof PostStop ? "released" : signal.toString());
+                    return Behaviors.same();
+                });
     }
 
     @Test

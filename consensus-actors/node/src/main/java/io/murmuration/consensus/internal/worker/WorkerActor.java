@@ -179,16 +179,11 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
                         "worker not started, its session may have expired: worker={} token={}",
                         plan.worker(),
                         leadership.epoch());
-                self.tell(new RunEnded(run));
+                // This run gets no messages: they wait for the next one.
+                spawn(Behaviors.setup(context -> LateBehaviors.discard(behavior, context)), leadership, run);
                 return;
             }
-            ActorRef<M> child = getContext()
-                    .spawn(
-                            LeadershipInterceptor.around(
-                                    behavior, leadership, plan.runs().busy(), () -> self.tell(new Rejected())),
-                            "run-" + run);
-            getContext().watchWith(child, new RunEnded(run));
-            workerMailbox.running(child);
+            workerMailbox.running(spawn(behavior, leadership, run));
         } catch (OutOfMemoryError e) {
             throw e;
         } catch (Throwable e) {
@@ -199,6 +194,17 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
                     e);
             self.tell(new RunEnded(run));
         }
+    }
+
+    private ActorRef<M> spawn(Behavior<M> behavior, Leadership leadership, long run) {
+        ActorRef<Object> self = getContext().getSelf();
+        ActorRef<M> child = getContext()
+                .spawn(
+                        LeadershipInterceptor.around(
+                                behavior, leadership, plan.runs().busy(), () -> self.tell(new Rejected())),
+                        "run-" + run);
+        getContext().watchWith(child, new RunEnded(run));
+        return child;
     }
 
     @Override
