@@ -6,6 +6,7 @@ import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.Signal;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.SerializationExtension;
 import io.murmuration.consensus.EntityContext;
@@ -58,9 +59,17 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     static Behavior<Object> create(Run run, Entity<EntityMessage, ActorRef<Object>> entity) {
         EntityGuard guard = new EntityGuard(run, entity);
-        return Behaviors.intercept(
-                () -> guard,
-                Behaviors.setup(context -> run.shared().type().behavior(guard).unsafeCast()));
+        return Behaviors.intercept(() -> guard, Behaviors.setup(guard::behavior));
+    }
+
+    private Behavior<Object> behavior(ActorContext<Object> context) {
+        Behavior<Object> behavior = run.shared().type().behavior(this).unsafeCast();
+        if (run.leadership().isValid()) {
+            return behavior;
+        }
+        // A slow factory can outlast the session.
+        run.region().tell(new Expired(entity.slot()));
+        return LateBehaviors.discard(behavior, context);
     }
 
     @Override
@@ -105,10 +114,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         Envelope<EntityMessage> envelope = message instanceof Envelope ? (Envelope<EntityMessage>) message : null;
         Object opened = message;
         if (envelope != null) {
-            run.region().tell(new Taken(entity));
             try {
                 opened = open(envelope, context);
             } catch (Throwable e) {
+                run.region().tell(new Taken(entity));
                 run.shared()
                         .drops()
                         .drop(
@@ -116,6 +125,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                                 Failure.dropped(Reason.MALFORMED, "the entity's node cannot read it: " + describe(e)));
                 return Behaviors.same();
             }
+            if (!run.leadership().isValid()) {
+                // A slow serializer can outlast the session. The next life gets the message.
+                return expired();
+            }
+            run.region().tell(new Taken(entity));
         }
         run.busy().enter();
         try {
