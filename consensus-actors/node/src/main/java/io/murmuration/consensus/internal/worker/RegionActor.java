@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -56,13 +57,23 @@ final class RegionActor<M> extends AbstractBehavior<Object>
      * What the region shares with senders and entities.
      *
      * @param unread messages of this node's senders in the mailbox of the region
+     * @param packing whether the region serializes messages now; its stats stand still meanwhile
      */
-    record Shared<M>(EntityType<M> type, EntityDrops drops, AtomicInteger unread, AtomicReference<EntityStats> stats) {
+    record Shared<M>(
+            EntityType<M> type,
+            EntityDrops drops,
+            AtomicInteger unread,
+            AtomicBoolean packing,
+            AtomicReference<EntityStats> stats) {
 
         static <M> Shared<M> of(EntityType<M> type, ActorRefResolver resolver) {
             EntityStats none = new EntityStats(type.name(), type.slots(), 0, type.slots(), 0, 0, 0, 0, "");
             return new Shared<>(
-                    type, new EntityDrops(type, resolver), new AtomicInteger(), new AtomicReference<>(none));
+                    type,
+                    new EntityDrops(type, resolver),
+                    new AtomicInteger(),
+                    new AtomicBoolean(),
+                    new AtomicReference<>(none));
         }
     }
 
@@ -143,7 +154,7 @@ final class RegionActor<M> extends AbstractBehavior<Object>
         drops = plan.shared().drops();
         timing = plan.electionContext().store().timing();
         self = context.getSelf();
-        wire = new RegionWire(context.getSystem(), self, drops);
+        wire = new RegionWire(context.getSystem(), self, drops, timing::nowNanos);
         region = new Region<>(type.limits(), self, this);
         for (int slot = 0; slot < type.slots(); slot++) {
             slots.add(new Slot(slot));
@@ -356,7 +367,12 @@ final class RegionActor<M> extends AbstractBehavior<Object>
 
     @Override
     public void transmit(ActorRef<Object> place, List<Envelope<EntityMessage>> batch, boolean back) {
-        wire.transmit(place, batch, back);
+        plan.shared().packing().set(true);
+        try {
+            wire.transmit(place, batch, back);
+        } finally {
+            plan.shared().packing().set(false);
+        }
     }
 
     @Override

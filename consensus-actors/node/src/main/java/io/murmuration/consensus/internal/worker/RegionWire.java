@@ -11,6 +11,7 @@ import io.murmuration.consensus.internal.worker.EntityMessage.Batch;
 import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +22,22 @@ final class RegionWire {
     /** For Akka's header, and the path of the sender. */
     private static final int HEADER_BYTES = 2_048;
 
+    /**
+     * A batch leaves when it has been packed for so long. A node that stops waits only while it
+     * hears from others, and would miss the batches of a slow serializer.
+     */
+    private static final long PACKING_NANOS = 50_000_000;
+
     private final ActorSystem<?> system;
     private final ActorRefResolver resolver;
     private final EntityDrops drops;
+    private final LongSupplier clock;
     private final String path;
     private final long maxBytes;
 
-    RegionWire(ActorSystem<?> system, ActorRef<Object> region, EntityDrops drops) {
+    RegionWire(ActorSystem<?> system, ActorRef<Object> region, EntityDrops drops, LongSupplier clock) {
         this.system = system;
+        this.clock = clock;
         this.drops = drops;
         resolver = ActorRefResolver.get(system);
         path = resolver.toSerializationFormat(region);
@@ -51,7 +60,14 @@ final class RegionWire {
         }
         List<Envelope<EntityMessage>> batch = new ArrayList<>(envelopes.size());
         long bytes = 0;
+        long sinceNanos = clock.getAsLong();
         for (Envelope<EntityMessage> envelope : envelopes) {
+            if (!batch.isEmpty() && clock.getAsLong() - sinceNanos >= PACKING_NANOS) {
+                place.tell(new Batch(path, back, batch));
+                batch = new ArrayList<>();
+                bytes = 0;
+                sinceNanos = clock.getAsLong();
+            }
             Envelope<EntityMessage> packed = pack(envelope);
             if (packed == null) {
                 continue;

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -66,6 +67,7 @@ public final class Workers {
     private final Map<String, Known> known = new LinkedHashMap<>();
     private final Set<Open> open = new LinkedHashSet<>();
     private final List<WorkerRuns> runs = new ArrayList<>();
+    private final List<RegionActor.Shared<?>> regions = new CopyOnWriteArrayList<>();
     private @Nullable UnreachableNodes unreachable;
     private @Nullable ActorRef<Object> undelivered;
     private volatile boolean stopping;
@@ -298,6 +300,7 @@ public final class Workers {
         ActorRef<Object> region = spawn(
                 RegionActor.create(new RegionActor.Plan<>(shared, described.context(), node(), runs(type.name()))),
                 "entities");
+        regions.add(shared);
         unreachableNodes().add(region);
         IntFunction<Consumer<Object>> slots = slot -> message -> region.tell(new RegionActor.ForSlot(slot, message));
         ShardCoordinatorActor.Plan plan = new ShardCoordinatorActor.Plan(
@@ -574,8 +577,9 @@ public final class Workers {
     /** Fails {@code ending} if it is not complete when the patience is over. */
     private void await(CompletableFuture<Void> ending, StopPatience patience) {
         List<EntityStats> types = entityStats();
+        long packing = regions.stream().filter(each -> each.packing().get()).count();
         long nanos = patience.look(
-                awaitedRuns(),
+                awaitedRuns() + packing,
                 types.stream().mapToLong(EntityStats::slotsUnplaced).sum(),
                 types.stream().mapToLong(EntityStats::waiting).sum(),
                 timing().nowNanos());
