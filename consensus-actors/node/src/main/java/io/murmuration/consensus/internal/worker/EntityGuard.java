@@ -16,6 +16,7 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Envelope;
+import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
 import io.murmuration.security.text.ShownText;
 import java.util.Objects;
@@ -185,8 +186,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             throw error;
         }
         try {
-            return thrown.toString();
-        } catch (RuntimeException e) {
+            return String.valueOf(thrown.toString());
+        } catch (OutOfMemoryError e) {
+            throw e;
+        } catch (Throwable e) {
             return thrown.getClass().getName() + ", whose message fails with "
                     + e.getClass().getName();
         }
@@ -205,7 +208,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                 "entity failed, and starts again with its next message: entities={} id={}",
                 run.shared().type().name(),
                 ShownText.one(id()),
-                thrown);
+                ListenerCalls.printable(thrown));
         return Behaviors.stopped();
     }
 }

@@ -7,6 +7,7 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.internal.client.ListenerCalls;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,13 +76,18 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
             return code.get();
         } catch (Exception e) {
             // Scala throws undeclared checked exceptions.
+            Throwable printable = ListenerCalls.printable(e);
             if (!busy.wasInterrupted()) {
+                // Akka logs it in the parent, which fails too if the text cannot be read.
+                if (printable instanceof RuntimeException unchecked) {
+                    throw unchecked;
+                }
                 throw e;
             }
             LOG.warn(
                     "worker interrupted, because this node stops: actor={}",
                     context.asJava().getSelf().path(),
-                    e);
+                    printable);
             return Behaviors.stopped();
         } finally {
             busy.leave();

@@ -191,7 +191,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
                     "worker not started, its behavior cannot be created: worker={} token={}",
                     plan.worker(),
                     leadership.epoch(),
-                    e);
+                    ListenerCalls.printable(e));
             self.tell(new RunEnded(run));
         }
     }
