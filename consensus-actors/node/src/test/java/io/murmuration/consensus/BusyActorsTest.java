@@ -137,6 +137,27 @@ class BusyActorsTest {
     }
 
     @Test
+    void aSlotIsInterruptedThoughAnotherOneIsInItsFactory() throws InterruptedException {
+        Shards<String> slots = node.coordination.sharded(ShardedWorker.of("mixed", String.class, 2, (slot, token) -> {
+            if (slot == 1) {
+                seen.add("in the factory");
+                mayEnd.acquireUninterruptibly();
+            }
+            return actor("node");
+        }));
+        String key = "key";
+        while (slots.slotOf(key) != 0) {
+            key += key.length();
+        }
+        slots.at(key).tell("waits");
+        assertThat(List.of(next(), next())).containsExactlyInAnyOrder("in the factory", "waits at node");
+
+        get(node.coordination.stopWorkers(Duration.ofMillis(400)));
+
+        assertThat(next()).isEqualTo("interrupted");
+    }
+
+    @Test
     void anEntityThatIgnoresTheInterruptKeepsItsSlotWhileItsNodeLives() throws InterruptedException {
         entity(node, "deaf").tell("is deaf");
         assertThat(next()).isEqualTo("is deaf at node");

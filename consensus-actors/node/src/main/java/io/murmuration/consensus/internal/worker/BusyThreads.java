@@ -49,12 +49,12 @@ final class BusyThreads {
         }
     }
 
-    /** Interrupts the code that runs now. */
+    /** Interrupts the code that runs now, unless it has been interrupted already. */
     void interrupt() {
         for (Thread busy : threads.keySet()) {
             // The thread cannot leave while its entry is computed.
             threads.computeIfPresent(busy, (thread, before) -> {
-                if (before == State.SPARED || RunningCode.endsThisNode(thread)) {
+                if (before != State.RUNS || RunningCode.endsThisNode(thread)) {
                     return before;
                 }
                 thread.interrupt();

@@ -172,7 +172,8 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
         long run = workerMailbox.begin(leadership.epoch());
         ActorRef<Object> self = getContext().getSelf();
         try {
-            Behavior<M> behavior = plan.behavior().apply(leadership.epoch());
+            Behavior<M> behavior =
+                    plan.runs().create(self.path(), () -> plan.behavior().apply(leadership.epoch()));
             if (!leadership.isValid()) {
                 // A slow factory can outlast the session.
                 LOG.warn(

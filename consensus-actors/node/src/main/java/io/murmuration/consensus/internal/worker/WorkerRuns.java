@@ -6,12 +6,15 @@ import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.internal.election.LeaderElector.RunInActor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ final class WorkerRuns {
 
     private final String worker;
     private final Map<ActorPath, Parent> parents = new LinkedHashMap<>();
+    private final Set<ActorPath> creating = new HashSet<>();
     private final BusyThreads busy = new BusyThreads();
     private int running;
     private long restarts;
@@ -48,6 +52,20 @@ final class WorkerRuns {
         parents.put(parent.actor().path(), parent);
     }
 
+    /** Runs the application's factory in a parent that has no child at the moment. */
+    <T> T create(ActorPath parent, Supplier<T> factory) {
+        synchronized (this) {
+            creating.add(parent);
+        }
+        try {
+            return factory.get();
+        } finally {
+            synchronized (this) {
+                creating.remove(parent);
+            }
+        }
+    }
+
     BusyThreads busy() {
         return busy;
     }
@@ -56,16 +74,28 @@ final class WorkerRuns {
     void interrupt() {
         busy.halting();
         List<CompletableFuture<Void>> halts = new ArrayList<>();
+        List<CompletableFuture<Void>> prompt = new ArrayList<>();
         synchronized (this) {
             for (Parent parent : parents.values()) {
                 CompletableFuture<Void> halted = new CompletableFuture<>();
                 halts.add(halted);
+                if (!creating.contains(parent.actor().path())) {
+                    prompt.add(halted);
+                }
                 parent.actor().tell(new RunInActor(() -> {
                     parent.halt().run();
                     halted.complete(null);
                 }));
             }
         }
+        // A parent that is in its factory may answer late, or never.
+        interruptAfter(prompt);
+        if (prompt.size() < halts.size()) {
+            interruptAfter(halts);
+        }
+    }
+
+    private void interruptAfter(List<CompletableFuture<Void>> halts) {
         CompletionStage<Void> all = CompletableFuture.allOf(halts.toArray(CompletableFuture<?>[]::new));
         all.thenRun(busy::interrupt);
     }
