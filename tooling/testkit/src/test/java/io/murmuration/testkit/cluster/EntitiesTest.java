@@ -387,6 +387,27 @@ class EntitiesTest {
         assertThat(log).containsExactly("created", "created", "created");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSingletonThatIsHandedOverReportsOneStop(boolean failing) {
+        Coordination coordination = cluster.node(1).coordination();
+        coordination.singleton(SingletonWorker.of("clerk", Command.class, token -> {
+                    if (failing) {
+                        throw new IllegalStateException("as the test wants");
+                    }
+                    return Behaviors.<Command>ignore();
+                })
+                .withListener(events::add));
+        cluster.time().advance(Duration.ofSeconds(5));
+
+        assertThat(cluster.await(coordination.handOver("clerk"))).isTrue();
+        cluster.time().advance(Duration.ofSeconds(30));
+
+        assertThat(events)
+                .extracting(event -> event.getClass().getSimpleName())
+                .containsExactly("Started", "Stopped", "Started");
+    }
+
     @Test
     void badInputFailsAtOnceAndHarmsNoOtherMessage() {
         startAll();

@@ -74,6 +74,9 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
     private volatile @Nullable Leadership led;
     private final WorkerMailbox<M, ActorRef<M>> workerMailbox;
 
+    /** The last token whose end the listener knows. */
+    private long stoppedToken;
+
     private WorkerActor(ActorContext<Object> context, TimerScheduler<Object> timers, Plan<M> plan) {
         super(context);
         this.plan = plan;
@@ -163,6 +166,15 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
     @Override
     public void gone(long token) {
         plan.proxy().tell(new SingletonProxyActor.Stopped(token));
+        if (stoppedToken != token) {
+            // Between two runs, there was none to stop.
+            reportStop(token, "this node has ceased to lead before the worker started again");
+        }
+    }
+
+    private void reportStop(long token, String why) {
+        stoppedToken = token;
+        ListenerCalls.tell(plan.settings().listener(), new WorkerEvent.Stopped(plan.worker(), token, why));
     }
 
     @Override
@@ -211,8 +223,7 @@ final class WorkerActor<M> extends AbstractBehavior<Object>
     @Override
     public void stop(String why) {
         LOG.info("worker stopping: worker={} token={} reason={}", plan.worker(), workerMailbox.token(), why);
-        ListenerCalls.tell(
-                plan.settings().listener(), new WorkerEvent.Stopped(plan.worker(), workerMailbox.token(), why));
+        reportStop(workerMailbox.token(), why);
         ActorRef<M> child = workerMailbox.place();
         M stopMessage = plan.settings().stopMessage();
         if (child != null && stopMessage != null) {
