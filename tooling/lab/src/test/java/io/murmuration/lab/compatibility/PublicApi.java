@@ -232,8 +232,8 @@ final class PublicApi {
                         ? "? extends " + text(wildcard.getExtendsBound())
                         : wildcard.getSuperBound() != null ? "? super " + text(wildcard.getSuperBound()) : "?";
             }
-            // Of an optional dependency that is not on the class path, such as Spring. A newer compiler
-            // prints the annotations that it finds in the class file.
+            // Of an optional dependency that is not on the class path, such as Spring.
+            // A newer compiler prints the annotations that it finds in the class file.
             case ERROR -> type.toString().replaceAll("@\\S+ ", "");
             default -> type.getKind().name().toLowerCase(Locale.ROOT);
         };
