@@ -71,12 +71,15 @@ class ZooKeeperConformanceTest {
      * after ten seconds, just when the waiter is expected to give up. ZooKeeper's client reports a
      * lost connection before it fails its queued calls, so the next command can be among them.
      * {@code CuratorCache} reads a new node before it reports it, and reports a deletion at once.
+     * {@code watches} reads without {@code sync} what a client of another node has just written.
      */
     private static final Map<String, String> RACES = Map.of(
             "FAILS Sessions: ", "wanted [SUSPENDED], got [CONNECTED, SUSPENDED",
             "FAILS Caches: the tree tells",
                     "got [NODE_CREATED /b, NODE_CHANGED /b, NODE_DELETED /a, NODE_CREATED /b/deep]",
             "FAILS TestInterProcessMutex.testReentrant2Threads: ", "expected: <false> but was: <true>",
+            "FAILS watches: ChildrenWatch does", "wanted [[], ['y']], got [['x'], [], ['y']]",
+            "FAILS watches: ", "what is there: wanted [b'c'], got [b'b', b'c']",
             "FAILS request-too-large", "-> numChildren = 0\n    +> KeeperErrorCode = ConnectionLoss for /cli-big");
 
     private static final int MOST_PLAYS = 4;
@@ -130,6 +133,10 @@ class ZooKeeperConformanceTest {
         assertThat(hasOnlyLostARace(race + "FAILS Mutex: one holder")).isFalse();
         assertThat(hasOnlyLostARace("FAILS Sessions: with its session")).isFalse();
         assertThat(hasOnlyLostARace("ok a")).isFalse();
+
+        String children = "ok a\nFAILS watches: ChildrenWatch does, too: wanted [[], ['y']], got ";
+        assertThat(hasOnlyLostARace(children + "[['x'], [], ['y']]\nok b")).isTrue();
+        assertThat(hasOnlyLostARace(children + "[['x'], ['y']]\nok b")).isFalse();
 
         String differs = "FAILS request-too-large\n    -> numChildren = 0\n    +> ";
         assertThat(hasOnlyLostARace(differs + "KeeperErrorCode = ConnectionLoss for /cli-big\nok b"))
