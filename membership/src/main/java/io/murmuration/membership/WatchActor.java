@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,6 +131,9 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private final Map<ActorRef<?>, Integer> uses = new LinkedHashMap<>();
     private long numbers;
 
+    /** The view after the last update, or null before the first. */
+    private @Nullable MembershipView followed;
+
     private WatchActor(ActorContext<Command> context, TimerScheduler<Command> timers, PublishedView published) {
         super(context);
         this.timers = timers;
@@ -160,7 +164,8 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
             add(new Watching(watch, ++numbers, null, null, 0));
             return this;
         }
-        MembershipView view = published.view();
+        // The published view can lack a change that this actor has already received.
+        MembershipView view = followed != null ? followed : published.view();
         for (Member member : view.live()) {
             if (member.endpoint(Attributes.AKKA)
                     .filter(address.toString()::equals)
@@ -329,6 +334,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     private Behavior<Command> onUpdated(Updated updated) {
         if (updated.update() instanceof MembershipUpdate.Snapshot snapshot) {
+            followed = snapshot.view();
             for (Watching watch : List.copyOf(byNumber.values())) {
                 if (watch.member != null) {
                     Member now = snapshot.view().byName().get(watch.member.name());
@@ -336,6 +342,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 }
             }
         } else if (updated.update() instanceof MembershipUpdate.Changed changed) {
+            followed = Objects.requireNonNull(followed).apply(changed.event());
             onEvent(changed.event());
         }
         return this;

@@ -5,15 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.MembershipEvent;
+import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Watching an actor for another node, when messages may be lost. */
+/** Watches between nodes, when messages may be lost and the published view is behind. */
 class WatchActorTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -84,5 +91,58 @@ class WatchActorTest {
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         requester.expectMessage(SOON, new WatchActor.Stopped(1, actor));
         assertThat(subscriptions.receiveMessage(SOON)).isInstanceOf(SubscriptionsActor.Follow.class);
+    }
+
+    @Test
+    void aWatchEndsAtOnceIfItsMemberHasEndedBeforeTheViewIsPublished() {
+        MembershipView before = TestViews.with().apply(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE)));
+        published.view(before);
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(before)));
+        TestProbe<String> watcher = kit.createTestProbe();
+
+        happens(new MembershipEvent.MemberLeft(3, other(MemberState.LEFT)));
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
+
+        watcher.expectMessage(SOON, "gone");
+    }
+
+    @Test
+    void aWatchLastsIfItsMemberIsUpBeforeTheViewIsPublished() {
+        published.view(TestViews.with());
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Snapshot(published.view())));
+        TestProbe<String> watcher = kit.createTestProbe();
+
+        happens(new MembershipEvent.MemberUp(2, other(MemberState.ALIVE)));
+        actor.tell(new WatchActor.Watch<>(actorOfOther(), watcher.getRef(), "gone"));
+
+        actor.tell(new WatchActor.Request(OTHER, 2, subject, requester.getRef()));
+        requester.expectMessage(SOON, new WatchActor.Accepted(2));
+        watcher.expectNoMessage(Duration.ZERO);
+
+        happens(new MembershipEvent.MemberLeft(3, other(MemberState.LEFT)));
+        watcher.expectMessage(SOON, "gone");
+    }
+
+    private void happens(MembershipEvent event) {
+        actor.tell(new WatchActor.Updated(new MembershipUpdate.Changed(event)));
+    }
+
+    private Member other(MemberState state) {
+        Attributes plain =
+                TestViews.with(OTHER).member(OTHER.name()).orElseThrow().attributes();
+        return new Member(
+                OTHER,
+                0,
+                state,
+                new Attributes(1, plain.address(), Map.of(Attributes.AKKA, otherSystem()), plain.tags(), 1, 1));
+    }
+
+    /** Returns the address of a system that never answers: its port belongs to this one. */
+    private String otherSystem() {
+        return kit.system().address().toString().replace("cluster@", "other@");
+    }
+
+    private ActorRef<Object> actorOfOther() {
+        return ActorRefResolver.get(kit.system()).resolveActorRef(otherSystem() + "/user/worker");
     }
 }
