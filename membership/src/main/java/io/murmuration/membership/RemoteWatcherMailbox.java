@@ -69,6 +69,9 @@ public final class RemoteWatcherMailbox implements MailboxType, ProducesMessageQ
         /** Actors of one kind have names that differ in numbers, or names from Akka, such as $a. */
         private void warn(ActorRef watcher, ActorRef watched) {
             String path = watcher.path().toStringWithoutAddress();
+            if (path.equals("/system/" + MembershipNode.WATCH_NAME)) {
+                return; // It also asks the other node, which is what the warning advises.
+            }
             if (warned.size() < MOST && warned.add(path.replaceAll("\\$[^/]*|\\d+", "*"))) {
                 LOG.warn(
                         "context.watch has no effect, Terminated will never come: watcher={} watched={} advice=use"

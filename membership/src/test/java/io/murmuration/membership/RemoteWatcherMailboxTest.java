@@ -3,6 +3,7 @@ package io.murmuration.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Behaviors;
@@ -11,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,6 +68,24 @@ class RemoteWatcherMailboxTest {
         assertThat(log.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .containsExactly(warning("session-1", worker), warning("last", worker));
+    }
+
+    @Test
+    void aWatchThroughTheMembershipIsNotLogged() {
+        String settings = "murmuration.membership.transport = artery";
+        try (TestNode a = TestNode.start("a", settings).joined();
+                TestNode b = TestNode.start("b", settings).joined(a)) {
+            a.awaitLive("a", "b");
+            ActorRef<Void> worker = b.kit.spawn(Behaviors.<Void>empty());
+            String path = ActorRefResolver.get(b.kit.system()).toSerializationFormat(worker);
+            TestProbe<String> watcher = a.kit.createTestProbe();
+
+            a.membership.watch(ActorRefResolver.get(a.kit.system()).resolveActorRef(path), watcher.getRef(), "gone");
+            b.kit.stop(worker);
+            watcher.expectMessage(Duration.ofSeconds(30), "gone");
+        }
+
+        assertThat(log.list).isEmpty();
     }
 
     private static String warning(String watcher, ActorRef<?> watched) {
