@@ -232,7 +232,7 @@ final class PublicApi {
                         ? "? extends " + text(wildcard.getExtendsBound())
                         : wildcard.getSuperBound() != null ? "? super " + text(wildcard.getSuperBound()) : "?";
             }
-            // Of an optional dependency that is not on the class path, such as Spring.
+            // The type belongs to an optional dependency, such as Spring, that is absent here.
             // A newer compiler prints the annotations that it finds in the class file.
             case ERROR -> type.toString().replaceAll("@\\S+ ", "");
             default -> type.getKind().name().toLowerCase(Locale.ROOT);
