@@ -31,9 +31,8 @@ class EtcdApiTest {
     private final Set<String> today = new TreeSet<>();
 
     @Test
-    void everyMethodRouteAndFieldIsStillThere(@TempDir Path data) throws Exception {
-        try (Murmuration node = MilestoneData.start(data)) {
-            node.awaitCluster(Duration.ofMinutes(1));
+    void everyMethodRouteAndFieldIsStillThere(@TempDir Path folder) throws Exception {
+        try (Murmuration node = MilestoneData.open(folder.resolve("data"))) {
             Methods methods = new Services(node.system(), Duration.ofMinutes(10)).methods();
             for (Method method : methods.all()) {
                 note(method);

@@ -36,7 +36,7 @@ final class HttpAnswers {
     /** The values of this metric's labels change with the release. */
     private static final String BUILD = "murmuration_build_info";
 
-    private static final Pattern WORD = Pattern.compile("[a-z_]+|[=!<>]+");
+    private static final Pattern WORD = Pattern.compile("[a-z_-]+|[=!<>]+");
     private static final Pattern KNOWN = Pattern.compile("(?:there are|try) ([^:]+)$");
     private static final Pattern SAMPLE = Pattern.compile("(.+) [^ ]+");
 
@@ -64,6 +64,10 @@ final class HttpAnswers {
         JsonNode json = parse(answer.body());
         noted.add(route + " " + status);
         answer.headers().firstValue("Retry-After").ifPresent(any -> noted.add(route + " " + status + " Retry-After"));
+        answer.headers().map().keySet().stream()
+                .map(header -> header.toLowerCase(Locale.ROOT))
+                .filter(header -> header.startsWith("x-consul-"))
+                .forEach(header -> noted.add(route + " " + status + " " + header));
         if (status < 300) {
             noted.add(route);
             noteAccepted(route, target);
@@ -116,6 +120,17 @@ final class HttpAnswers {
                 .lines()
                 .filter(line -> line.startsWith("# TYPE "))
                 .forEach(line -> noted.add("GET /metrics " + line.substring("# TYPE ".length())));
+    }
+
+    /** Notes the names of the labels of each metric, and returns the metrics. */
+    String askForLabelsOfMetrics() {
+        String metrics =
+                send(request("GET", "/metrics", ""), BodyHandlers.ofString()).body();
+        metrics.lines()
+                .filter(line -> !line.startsWith("#") && line.contains("{"))
+                .map(line -> line.substring(0, line.lastIndexOf(' ')).replaceAll("=\"[^\"]*\"", ""))
+                .forEach(series -> noted.add("GET /metrics " + series));
+        return metrics;
     }
 
     /**

@@ -4,24 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.DurableTopic;
+import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.lab.LabMain;
 import io.murmuration.management.internal.http.ManagementApi;
+import io.murmuration.management.internal.http.Metric;
+import io.murmuration.management.internal.node.MetricSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A program that uses the management endpoint of an earlier release works with this one. */
 @ExtendWith(LoneNode.Resolver.class)
@@ -31,7 +42,7 @@ class HttpTest {
     private final Set<String> today = new ConcurrentSkipListSet<>();
 
     @Test
-    void everyRouteAndFieldIsStillThere(LoneNode node) throws IOException {
+    void everyRouteAndFieldIsStillThere(LoneNode node, @TempDir Path folder) throws Exception {
         HttpAnswers http = new HttpAnswers(node.http(), today);
         http.askForRoutes();
         askTheNode(http);
@@ -54,6 +65,12 @@ class HttpTest {
         askForUsers(http);
         askForTheGroup(http);
         askInTrouble();
+        try (Murmuration west = FourthMilestone.west(folder.resolve("west"));
+                Murmuration east = MilestoneData.open(folder.resolve("east"), FourthMilestone.link(west))) {
+            FourthMilestone.write(east, west);
+            askWithPortsAndSites(east);
+        }
+        noteMetricsOfKeys(folder);
 
         CompatibilityList.read("http.txt")
                 .assertKept(
@@ -360,6 +377,70 @@ class HttpTest {
         http.ask("POST", "/raft/promote?node=alpha");
         http.ask("POST", "/raft/remove?node=alpha");
         http.ask("POST", "/raft/decommission?node=nobody");
+        http.ask("POST", "/raft/recover");
+        http.ask("POST", "/raft/recover?force=true");
+    }
+
+    /** Asks a node that has ports, a linked site, entities and a lock on a tree. */
+    private void askWithPortsAndSites(Murmuration node) {
+        HttpAnswers http = new HttpAnswers(FourthMilestone.http(node), today);
+        http.ask("GET", "/raft");
+        http.ask("GET", "/sites");
+        http.ask("GET", "/entities?name=cart&id=ann");
+        MilestoneData.get(node.coordination().locks().tree("tenant/8").read().tryAcquire());
+        http.ask("GET", "/locks?name=tenant/");
+        http.ask("GET", "/services?name=web");
+        http.ask("POST", "/roles?name=apps&what=zookeeper&read&write");
+        http.ask("POST", "/counters?name=visits");
+        http.ask("GET", "/counters/list?prefix=v&limit=9");
+        askForWhatTheNodeUses(http, node);
+        askForDurableTopics(http, node.coordination().topic("news"));
+        // The leader reads the figures of the store once in some seconds.
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> http.askForLabelsOfMetrics().contains("murmuration_subscriber_lag{"));
+        http.askForKindsOfMetrics();
+    }
+
+    private static void askForWhatTheNodeUses(HttpAnswers http, Murmuration node) {
+        http.ask("POST", "/limits?name=mail&rate=1");
+        http.ask("GET", "/limits");
+        node.membership().cache("prices", Duration.ofHours(1), new ConcurrentHashMap<>());
+        http.ask("GET", "/caches");
+        node.membership().topic("deploy").subscribe(message -> {});
+        http.ask("GET", "/events/topics");
+        node.membership().shared().counter("requests").increment();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> !http.ask("GET", "/shared").path("names").isEmpty());
+    }
+
+    private static void askForDurableTopics(HttpAnswers http, DurableTopic news) {
+        MilestoneData.get(news.publish("unreadable"));
+        news.subscribe("reader", DurableTopic.Start.oldest(), message -> {
+            throw new IOException("planted");
+        });
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> http.ask("GET", "/topics?name=news")
+                                .at("/topics/0/subscribers/0/failures")
+                                .asInt()
+                        > 0);
+        http.ask("POST", "/topics/skip?name=news&subscriber=reader");
+    }
+
+    /** Only a node with keys has these metrics. They are read without its endpoint. */
+    private void noteMetricsOfKeys(Path folder) throws InterruptedException {
+        assertThat(LabMain.commandLine().execute("keys", "shop", "--shared", "--out=" + folder))
+                .isZero();
+        Map<String, Object> keys = Map.of("murmuration.security.keys", "" + folder.resolve("shared.keys"));
+        try (Murmuration node = MilestoneData.open(folder.resolve("secured"), keys)) {
+            for (Metric metric :
+                    MilestoneData.get(MetricSource.of(node.system()).read())) {
+                today.add("GET /metrics " + metric.name() + " "
+                        + metric.kind().name().toLowerCase(Locale.ROOT));
+            }
+        }
     }
 
     /** Records the responses that a healthy one-node cluster never sends. */

@@ -36,36 +36,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writes what a release stores: queues, jobs, latches, a staged rollout, services, users and {@link
- * ThirdMilestone all that came with milestone 3}. {@link StoredMilestoneTest} opens it with all
- * later releases. The normal build does not run this: it is run once for each milestone, with its
- * sources and {@code -Dmurmuration.stored=FILE}. The file has
+ * Writes what a release stores: queues, jobs, latches, a staged rollout, services, users, and what
+ * came with milestones {@link ThirdMilestone 3} and {@link FourthMilestone 4}. {@link
+ * StoredMilestoneTest} opens it with all later releases. The normal build does not run this: it is
+ * run once for each milestone, with its sources and {@code -Dmurmuration.stored=FILE}. The file has
  *
  * <ul>
  *   <li>{@code data}, the directory that a crash leaves, with everything in its log;
  *   <li>{@code stopped}, the same after a restart and an orderly stop, with all in a snapshot;
- *   <li>{@code backup}.
+ *   <li>{@code backup};
+ *   <li>{@code backups}, the folder that a transient cluster leaves when it stops in order.
  * </ul>
  */
 class MilestoneData {
 
     private static final Duration DAY = Duration.ofHours(24);
 
-    /** Starts the only node of a cluster, with its data in {@code directory}. */
-    static Murmuration start(Path directory) {
-        return start(directory, Map.of());
+    /** Starts the only node of a cluster, with its data in {@code directory}, and waits for it. */
+    static Murmuration open(Path directory) throws InterruptedException {
+        return open(directory, Map.of());
     }
 
-    private static Murmuration start(Path directory, Map<String, Object> more) {
+    /** Does the same with more settings. */
+    static Murmuration open(Path directory, Map<String, Object> more) throws InterruptedException {
         Map<String, Object> settings = new HashMap<>(more);
         settings.put("murmuration.membership.name", "alpha");
         settings.put("murmuration.membership.bind.port", 0);
-        settings.put("murmuration.etcd.bind.port", 0);
+        for (String port : List.of("etcd", "zookeeper", "consul", "management")) {
+            settings.put("murmuration." + port + ".bind.port", 0);
+        }
+        settings.put("murmuration.zookeeper.max-session-timeout", "1 h");
+        settings.put(
+                "murmuration.management.run-dir",
+                directory.resolveSibling("run").toString());
         settings.put("murmuration.consensus.data-dir", directory.toString());
         settings.put("murmuration.consensus.expect", 1);
         settings.put("murmuration.consensus.raft.segment-size", "1 MiB");
         settings.put("murmuration.consensus.client.session-ttl", "24 h");
-        return Murmuration.start(settings);
+        Murmuration node = Murmuration.start(settings);
+        node.awaitCluster(Duration.ofMinutes(1));
+        return node;
+    }
+
+    /** Does the same for a transient node with this folder of backups. */
+    static Murmuration openTransient(Path directory, Path backups, Map<String, Object> more)
+            throws InterruptedException {
+        Map<String, Object> settings = new HashMap<>(more);
+        settings.put("murmuration.consensus.transient", true);
+        settings.put("murmuration.consensus.backup.dir", backups.toString());
+        return open(directory, settings);
     }
 
     static <T> T get(CompletionStage<T> stage) {
@@ -73,11 +92,20 @@ class MilestoneData {
     }
 
     @Test
-    void write(@TempDir Path data, @TempDir Path folder) throws Exception {
+    void write(@TempDir Path nodes, @TempDir Path folder) throws Exception {
         String name = System.getProperty("murmuration.stored", "");
         assertThat(name).as("-Dmurmuration.stored, the file to write").isNotEmpty();
-        try (Murmuration node = start(data)) {
-            node.awaitCluster(Duration.ofMinutes(1));
+        try (Murmuration west = FourthMilestone.west(nodes.resolve("west"))) {
+            writeWithVolume(nodes.resolve("data"), folder, west);
+            copy(folder.resolve("data"), folder.resolve("stopped"));
+            takeSnapshots(folder.resolve("stopped"), west);
+            writeTransient(nodes.resolve("transient"), folder.resolve("backups"), west);
+        }
+        pack(folder, Path.of(name));
+    }
+
+    private static void writeWithVolume(Path data, Path folder, Murmuration west) throws Exception {
+        try (Murmuration node = open(data, FourthMilestone.link(west))) {
             Coordination coordination = node.coordination();
             fill(coordination.queue("mail"));
             runJob(coordination);
@@ -96,6 +124,7 @@ class MilestoneData {
                     .allow("clerk", List.of(new Permission(KeyRange.prefix(Bytes.of("/shop/")), true, false))));
             get(coordination.users().grant("ann", "clerk"));
             get(coordination.users().setPassword("ann", "correct horse".toCharArray()));
+            FourthMilestone.write(node, west);
             ThirdMilestone.write(node, folder);
             Path backup = folder.resolve("backup");
             try (OutputStream out = Files.newOutputStream(backup)) {
@@ -104,24 +133,37 @@ class MilestoneData {
             // The node still runs: these are the files that a crash leaves.
             copy(data, folder.resolve("data"));
         }
-        copy(folder.resolve("data"), folder.resolve("stopped"));
-        takeSnapshots(folder.resolve("stopped"));
-        pack(folder, Path.of(name));
     }
 
-    private static void takeSnapshots(Path data) throws InterruptedException {
-        Map<String, Object> always =
-                Map.of("murmuration.consensus.raft.snapshot-entries", 1, "murmuration.consensus.raft.kept-entries", 0);
-        try (Murmuration node = start(data, always)) {
-            node.awaitCluster(Duration.ofMinutes(1));
-            for (GroupAdmin group : List.of(
-                    node.coordination().admin(), ThirdMilestone.diary(node).admin())) {
-                long applied = get(group.status()).appliedIndex();
-                Awaitility.await()
-                        .atMost(Duration.ofMinutes(1))
-                        .until(() -> get(group.status()).firstIndex() >= applied);
+    private static void writeTransient(Path data, Path backups, Murmuration west) throws Exception {
+        try (Murmuration node = openTransient(data, backups, FourthMilestone.link(west))) {
+            FourthMilestone.write(node, west);
+            // The next cluster would take no clients of ZooKeeper until this session has timed out.
+            try (ZooKeeperSession session = FourthMilestone.resume(node)) {
+                session.call(ZooKeeperSession.CLOSE_SESSION);
             }
         }
+    }
+
+    private static void takeSnapshots(Path data, Murmuration west) throws InterruptedException {
+        Map<String, Object> always = new HashMap<>(FourthMilestone.link(west));
+        always.put("murmuration.consensus.raft.snapshot-entries", 1);
+        always.put("murmuration.consensus.raft.kept-entries", 0);
+        try (Murmuration node = open(data, always)) {
+            GroupAdmin store = node.coordination().admin();
+            long applied = get(store.status()).appliedIndex();
+            // The next snapshot of a large store waits for a log of about its size.
+            get(node.coordination().kv().put("/padding", "x".repeat(1_000_000)));
+            awaitSnapshot(store, applied);
+            GroupAdmin diary = ThirdMilestone.diary(node).admin();
+            awaitSnapshot(diary, get(diary.status()).appliedIndex());
+        }
+    }
+
+    private static void awaitSnapshot(GroupAdmin group, long index) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> get(group.status()).firstIndex() >= index);
     }
 
     /** Leaves one item in each state: ready, delayed, claimed and dead. */

@@ -9,11 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
-import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.transport.EventLoopConfigurator;
-import io.murmuration.management.ManagementSettings;
-import io.murmuration.membership.MembershipSettings;
-import io.murmuration.services.ServicesSettings;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -41,7 +37,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * entries:
  *
  * <ul>
- *   <li>{@code KEY = VALUE}: the default in {@code reference.conf};
+ *   <li>{@code KEY = VALUE}: the default in {@code reference.conf}, or that of a linked site;
  *   <li>{@code KEY takes VALUE}: an application may set this value, and the node heeds it;
  *   <li>{@code include FILE}: an application may include this file;
  *   <li>{@code environment variable NAME} and {@code system property NAME}: {@code ./murmuration}
@@ -58,6 +54,7 @@ class SettingsTest {
     private static final String SPRING = "Spring property ";
     private static final String SPRING_METADATA = "META-INF/spring-configuration-metadata.json";
     private static final String VOTER = "murmuration.consensus.data-dir = data";
+    private static final String SITE = "murmuration.sites.west";
     private static final Pattern AMOUNT = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)( ?[A-Za-z]*)");
     private static final Pattern VARIABLE = Pattern.compile("(?:\"|\\$\\{)([A-Z]+(?:_[A-Z]+)+)(?:\"|:|})");
     private static final Pattern PROPERTY = Pattern.compile("\"(murmuration\\.log|logback\\.configurationFile)\"");
@@ -65,11 +62,28 @@ class SettingsTest {
     private static final Config REFERENCE =
             ConfigFactory.defaultReferenceUnresolved().withOnlyPath("murmuration");
 
-    private static final Method ETCD_SETTINGS = ReflectionSupport.findMethod(
-                    notPublic("io.murmuration.etcd.EtcdSettings"), "from", Config.class)
-            .orElseThrow();
+    /** A voter with a linked site, and what cluster formation reads of Akka's settings. */
+    private static final Config NODE = ConfigFactory.parseString(VOTER + "\n" + SITE + """
+            { addresses = "west-1:7300", prefixes = [prices] }
+            akka { remote.artery.untrusted-mode = off, cluster.seed-nodes = [] }""");
 
-    private final List<Record> usual = settings("");
+    /** Most of these classes are not public. */
+    private static final List<Method> READERS = Stream.of(
+                    "membership.MembershipSettings",
+                    "membership.ChannelSettings",
+                    "consensus.CoordinationSettings",
+                    "management.ManagementSettings",
+                    "services.ServicesSettings",
+                    "etcd.EtcdSettings",
+                    "zookeeper.ZooKeeperSettings",
+                    "consul.internal.port.PortSettings",
+                    "sites.internal.LinkSettings",
+                    "lease.internal.FormationSettings")
+            .map(name -> ReflectionSupport.findMethod(notPublic("io.murmuration." + name), "from", Config.class)
+                    .orElseThrow())
+            .toList();
+
+    private final List<Object> usual = settings("");
 
     @Test
     void theSettingsAreKept() throws IOException, ReflectiveOperationException {
@@ -149,7 +163,7 @@ class SettingsTest {
         }
     }
 
-    /** Tells whether an application can do what {@code entry} says with an effect. */
+    /** Tells whether an application can do what {@code entry} says, with the effect it names. */
     private boolean works(String entry) {
         if (entry.startsWith(INCLUDE)) {
             String file = entry.substring(INCLUDE.length());
@@ -157,24 +171,22 @@ class SettingsTest {
         }
         try {
             return entry.contains(TAKES)
-                    && !settings(entry.replace(TAKES, " = ")).equals(usual);
+                    ? !settings(entry.replace(TAKES, " = ")).equals(usual)
+                    : entry.startsWith(SITE) && settings(entry).equals(usual);
         } catch (IllegalArgumentException refused) {
             return false;
         }
     }
 
     /** Reads an application's settings as a node does that takes part in agreement. */
-    private static List<Record> settings(String application) {
+    private static List<Object> settings(String application) {
         Config config = ConfigFactory.parseString(application)
-                .withFallback(ConfigFactory.parseString(VOTER))
+                .withFallback(NODE)
                 .withFallback(REFERENCE)
                 .resolve();
-        return List.of(
-                MembershipSettings.from(config),
-                CoordinationSettings.from(config),
-                ManagementSettings.from(config),
-                ServicesSettings.from(config),
-                (Record) ReflectionSupport.invokeMethod(ETCD_SETTINGS, null, config));
+        return READERS.stream()
+                .map(reader -> ReflectionSupport.invokeMethod(reader, null, config))
+                .toList();
     }
 
     private static Class<?> notPublic(String name) {

@@ -19,16 +19,22 @@ import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,11 +47,24 @@ class StoredMilestoneTest {
     @TempDir
     private Path folder;
 
+    /** Stands for the linked site, which does not answer. */
+    private ServerSocket west;
+
+    @BeforeEach
+    void listenAsWest() throws IOException {
+        west = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+    }
+
+    @AfterEach
+    void closeWest() throws IOException {
+        west.close();
+    }
+
     @ParameterizedTest(name = "milestone {0}, {1}")
-    @CsvSource({"2, data", "3, data", "3, stopped"})
+    @CsvSource({"2, data", "3, data", "3, stopped", "4, data", "4, stopped"})
     void aDataDirectoryOpensWhole(int milestone, String directory) throws Exception {
         unpack(milestone);
-        try (Murmuration node = open(folder.resolve(directory))) {
+        try (Murmuration node = open(milestone, folder.resolve(directory))) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 2, 1, 1, 1, 1));
             // This comes first: the claimed item is ready again when its session has expired.
@@ -54,17 +73,20 @@ class StoredMilestoneTest {
                 ThirdMilestone.checkReopened(node, folder);
             }
             checkAll(node, mail);
+            if (milestone >= 4) {
+                FourthMilestone.checkReopened(node);
+            }
         }
     }
 
     /** Sessions have ended in a restored cluster, so the claimed item is ready again. */
     @ParameterizedTest(name = "milestone {0}")
-    @ValueSource(ints = {2, 3})
+    @ValueSource(ints = {2, 3, 4})
     void aBackupIsRestoredWhole(int milestone) throws Exception {
         unpack(milestone);
         Path restored = Files.createDirectory(folder.resolve("restored"));
         Backup.restore(folder.resolve("backup"), restored);
-        try (Murmuration node = open(restored)) {
+        try (Murmuration node = open(milestone, restored)) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 3, 1, 0, 1, 0));
             if (milestone >= 3) {
@@ -72,6 +94,18 @@ class StoredMilestoneTest {
             }
             take(mail, List.of("claimed", "urgent", "ready"));
             checkAll(node, mail);
+            if (milestone >= 4) {
+                FourthMilestone.checkRestored(node);
+            }
+        }
+    }
+
+    @Test
+    void aTransientClusterContinuesFromTheBackupsOfMilestone4() throws Exception {
+        unpack(4);
+        try (Murmuration node =
+                MilestoneData.openTransient(folder.resolve("transient"), folder.resolve("backups"), link())) {
+            FourthMilestone.checkContinued(node);
         }
     }
 
@@ -87,10 +121,12 @@ class StoredMilestoneTest {
         }
     }
 
-    private static Murmuration open(Path data) throws InterruptedException {
-        Murmuration node = MilestoneData.start(data);
-        node.awaitCluster(Duration.ofMinutes(1));
-        return node;
+    private Murmuration open(int milestone, Path data) throws InterruptedException {
+        return MilestoneData.open(data, milestone >= 4 ? link() : Map.of());
+    }
+
+    private Map<String, Object> link() {
+        return FourthMilestone.link("127.0.0.1:" + west.getLocalPort());
     }
 
     private static void take(Queue mail, List<String> items) throws Exception {

@@ -54,7 +54,6 @@ final class ThirdMilestone {
     /** Fills the store of {@code node}, and leaves a token of etcd's port in {@code folder}. */
     static void write(Murmuration node, Path folder) throws IOException, InterruptedException {
         Coordination coordination = node.coordination();
-        assertThat(get(coordination.admin().status()).level()).isEqualTo(LEVEL);
         Kv kv = coordination.kv();
         get(kv.put("/shop/colour", "red"));
         get(kv.put("/shop/colour", "green"));

@@ -1,6 +1,6 @@
 /**
  * What earlier releases offered must keep working: public API, command line, HTTP routes, settings,
- * etcd's port. Each test compares the product with a list in {@code
+ * the ports for etcd, ZooKeeper and Consul. Each test compares the product with a list in {@code
  * src/test/resources/compatibility}; start with {@link
  * io.murmuration.lab.compatibility.CompatibilityList}.
  */
