@@ -15,12 +15,14 @@ import java.util.List;
  */
 public final class EarlierRelease {
 
-    /** Every later release has to be compatible with these three. */
+    /** Every later release has to be compatible with these four. */
     public static final EarlierRelease MILESTONE_1 = new EarlierRelease("20c41b4", "tooling/agent");
 
     public static final EarlierRelease MILESTONE_2 = new EarlierRelease("7dc80b38", "tooling/lab");
 
     public static final EarlierRelease MILESTONE_3 = new EarlierRelease("7fc8145e", "tooling/lab");
+
+    public static final EarlierRelease MILESTONE_4 = new EarlierRelease("24bd67a6", "tooling/lab");
 
     private final String commit;
     private final String module;

@@ -7,6 +7,7 @@ import io.murmuration.lab.faults.Program;
 import io.murmuration.lab.faults.UpgradeRun;
 import io.murmuration.lab.faults.WholeMachine;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A rolling upgrade of a cluster with real processes. The properties {@code
  * murmuration.upgrade.rounds} and {@code murmuration.upgrade.seed} set the number of runs and the
- * seed of the clients' work, {@code murmuration.upgrade.from} the milestone, 1, 2 or 3.
+ * seed of the clients' work, {@code murmuration.upgrade.from} the milestone, 1 to 4.
  */
 @Tag("upgrade")
 @ExtendWith(WholeMachine.class)
@@ -30,8 +31,11 @@ class UpgradeTest {
     /** All, or the one whose number is given. */
     private static Stream<EarlierRelease> milestones() {
         int only = Integer.getInteger("murmuration.upgrade.from", 0);
-        List<EarlierRelease> all =
-                List.of(EarlierRelease.MILESTONE_1, EarlierRelease.MILESTONE_2, EarlierRelease.MILESTONE_3);
+        List<EarlierRelease> all = List.of(
+                EarlierRelease.MILESTONE_1,
+                EarlierRelease.MILESTONE_2,
+                EarlierRelease.MILESTONE_3,
+                EarlierRelease.MILESTONE_4);
         return only == 0 ? all.stream() : Stream.of(all.get(only - 1));
     }
 
@@ -46,7 +50,7 @@ class UpgradeTest {
     @MethodSource("runs")
     void aClusterIsUpgradedNodeByNodeWhileClientsWork(EarlierRelease from, long seed, TestReporter reporter)
             throws Exception {
-        Program old = from.program();
+        Program old = from.equals(EarlierRelease.MILESTONE_4) ? keepingVotes(from.program()) : from.program();
 
         UpgradeRun.Report report =
                 UpgradeRun.run(old, seed, moment -> reporter.publishEntry(moment.who(), moment.what()));
@@ -63,6 +67,18 @@ class UpgradeTest {
         assertThat(report.operations().get("locks-taken")).isPositive();
         assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive))
                 .isEmpty();
+    }
+
+    /**
+     * The run makes the first node lead after its upgrade. From milestone 4 on, that node would
+     * come back as a learner, unless {@code initial-members} names it.
+     */
+    private static Program keepingVotes(Program program) {
+        List<String> options = new ArrayList<>(program.options());
+        for (int node = 0; node < 3; node++) {
+            options.add("-Dmurmuration.consensus.initial-members." + node + "=n" + (node + 1));
+        }
+        return new Program(program.name(), program.classPath(), options, program.lockClient());
     }
 
     @Test
