@@ -77,12 +77,12 @@ class ConsulApiTest {
         }
         // Both checks go to the port itself.
         consul.ask("PUT", "/v1/agent/check/register", """
-                {"ID": "http", "Name": "http", "ServiceID": "one", "HTTP": "http://127.0.0.1:%d/v1/status/leader",
+                {"ID": "http", "Name": "http", "ServiceID": "one", "HTTP": "http://127.0.0.1:%s/v1/status/leader",
                  "Method": "GET", "Header": {"Accept": ["*/*"]}, "TLSSkipVerify": true,
-                 "Interval": "1h", "Timeout": "5s",
-                 "SuccessBeforePassing": 1, "FailuresBeforeWarning": 1, "FailuresBeforeCritical": 2}""".formatted(port));
+                 "Interval": "1h", "Timeout": "5s", "SuccessBeforePassing": 1,
+                 "FailuresBeforeWarning": 1, "FailuresBeforeCritical": 2}""".formatted(port));
         consul.ask("PUT", "/v1/agent/check/register", """
-                {"Name": "tcp", "ServiceID": "one", "TCP": "127.0.0.1:%d", "Interval": "1h"}""".formatted(port));
+                {"Name": "tcp", "ServiceID": "one", "TCP": "127.0.0.1:%s", "Interval": "1h"}""".formatted(port));
         consul.ask("PUT", "/v1/agent/check/deregister/http");
         consul.ask("PUT", "/v1/agent/service/deregister/one");
     }

@@ -83,7 +83,7 @@ final class FourthMilestone {
                 .endpoint());
     }
 
-    /** Returns the settings of a link to west at this address. Without them, the copy is removed. */
+    /** Returns the settings of a link to west at this address. Without them, the copy goes. */
     static Map<String, Object> link(String address) {
         return Map.of(
                 "murmuration.sites.west.addresses", address,
@@ -101,7 +101,7 @@ final class FourthMilestone {
         return get(ConsulPort.get(node.system()).start()).getPort();
     }
 
-    /** Returns Consul's port of a node, as soon as it has its registrations and knows the leader. */
+    /** Returns Consul's port of a node, once it has its registrations and knows the leader. */
     static HttpAnswers consul(Murmuration node, Set<String> noted) {
         String base = "http://127.0.0.1:" + consulPort(node);
         HttpAnswers early = new HttpAnswers(base, new HashSet<>());

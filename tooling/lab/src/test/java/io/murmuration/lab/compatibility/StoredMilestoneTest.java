@@ -52,7 +52,7 @@ class StoredMilestoneTest {
 
     @BeforeEach
     void listenAsWest() throws IOException {
-        west = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+        west = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     }
 
     @AfterEach

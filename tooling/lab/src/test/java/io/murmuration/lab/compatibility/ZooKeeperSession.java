@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -81,7 +82,7 @@ final class ZooKeeperSession implements AutoCloseable {
     }
 
     private static Socket connect(Murmuration node) throws IOException {
-        Socket socket = new Socket("127.0.0.1", port(node));
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node));
         socket.setSoTimeout(60_000);
         return socket;
     }
