@@ -47,16 +47,16 @@
     <module>libraries/spring-boot-starter</module>
     <module>libraries/spring-cloud</module>
     <module>libraries/bucket4j</module>
-    <module>libraries/etcd</module>
-    <module>libraries/zookeeper</module>
-    <module>libraries/consul</module>
+    <module>ports/etcd</module>
+    <module>ports/zookeeper</module>
+    <module>ports/consul</module>
     <module>libraries/sites</module>
     <module>tooling/testkit</module>
     <module>sample-app</module>
     <module>examples</module>
     <module>tooling/agent</module>
-    <module>tooling/lab</module>
-    <module>tooling/benchmarks</module>
+    <module>verification/lab</module>
+    <module>verification/benchmarks</module>
     <module>libraries/bom</module>
   </modules>
 
@@ -466,7 +466,7 @@
               </rules>
             </configuration>
           </execution>
-          <!-- Opens all jars, so it runs in tooling/lab only, which has those of all modules. -->
+          <!-- Opens all jars, so it runs in verification/lab only, which has those of all modules. -->
           <execution>
             <id>classes</id><phase>process-resources</phase><goals><goal>enforce</goal></goals>
             <configuration>

@@ -27,7 +27,7 @@ public final class PekkoCopy {
 
     /** What is not copied: modules that are no libraries, and what a checkout collects. */
     private static final List<String> LEFT_OUT =
-            List.of("tooling/lab", "tooling/benchmarks", "examples", ".git", ".idea", "run", "data");
+            List.of("verification/lab", "verification/benchmarks", "examples", ".git", ".idea", "run", "data");
 
     private static final Pattern RENAMED_FILE = Pattern.compile(".*\\.(java|kt|conf|xml|ya?ml|properties|md)");
     private static final Map<String, String> FILE_NAMES =
