@@ -101,25 +101,26 @@
     <palantir.version>2.103.0</palantir.version>
 
     <errorprone.name>ErrorProne</errorprone.name>
-    <errorprone.plugin>-Xplugin:${errorprone.name} -XepExcludedPaths:.*/generated-sources/.*</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:${errorprone.name}</errorprone.plugin>
 
     <!-- Where a build writes. The launcher builds elsewhere than `verify`, so that neither disturbs the other. -->
     <build.folder>target</build.folder>
     <!--
-      .ci/run runs `slow`, `faults` (processes under faults), `upgrade` (from an earlier commit) and `consumers` (applications
-      with the libraries of a trial release) too, and one of the turns, but not `long`.
+      `test` runs the tests without a tag. `verify` runs the others too, but not the long suites of .ci/suite.
+      CONTRIBUTING.md explains the tags.
     -->
-    <excludedGroups>long,slow,upgrade,faults,consumers,turn-0,turn-1,turn-2,turn-3,turn-4,turn-5,turn-6,turn-7</excludedGroups>
+    <groups>none()</groups>
+    <excludedGroups>slow,faults,rollouts,simulations,planted-bugs,upgrades,operation,release,pekko,etcd,zookeeper,consul,long</excludedGroups>
+    <test.untagged.phase>test</test.untagged.phase>
+    <test.tagged.phase>integration-test</test.tagged.phase>
+    <!-- The formatter and the linters. What runs in the phase `none` does not run, nor is its plugin downloaded. -->
+    <lint.phase>pre-integration-test</lint.phase>
     <!-- Tests are short: the first compiler suffices, if it has room for its code. 4 pays with thousands of seeds. -->
     <test.jvm.tier>1</test.jvm.tier>
     <test.results>${maven.multiModuleProjectDirectory}/target/test-results</test.results>
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <!-- Tests with real nodes wait most of the time: two test classes run at once. A small module takes one JVM. -->
     <test.jvm.forks>2</test.jvm.forks>
-    <!-- `.ci/run all` tests the lab in a build of its own, after the other modules. -->
-    <test.skip.lab>false</test.skip.lab>
-    <test.skip.others>false</test.skip.others>
-    <skipTests>${test.skip.others}</skipTests>
     <!-- What newer Java versions ask for; filled in by a profile below. -->
     <test.jvm.newer/>
     <checks.no.classes>true</checks.no.classes>
@@ -326,25 +327,38 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
-          <compilerArgs>
-            <!-- Otherwise the JVM writes a class for each kind of "a" + b, at the start of a node. -->
-            <arg>-XDstringConcat=inline</arg>
-            <arg>-Xlint:all,-processing,-serial,-classfile</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:ERROR</arg>
-          </compilerArgs>
+          <proc>none</proc>
+          <!-- Otherwise the JVM writes a class for each kind of "a" + b, at the start of a node. -->
+          <compilerArgs><arg>-XDstringConcat=inline</arg></compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
           </annotationProcessorPaths>
         </configuration>
+        <!--
+          The linters compile the sources again, into a folder of their own. So `test` does not wait for them, and its
+          classes do not hide a source from them. The goal `compile` would make that folder the module's artifact.
+        -->
         <executions>
+          <execution>
+            <id>lint-main</id><phase>${lint.phase}</phase><goals><goal>testCompile</goal></goals>
+            <configuration>
+              <compileSourceRoots><root>${project.build.sourceDirectory}</root></compileSourceRoots>
+              <outputDirectory>${project.build.directory}/lint/main</outputDirectory>
+              <compilerArgs combine.self="override">
+                <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>${errorprone.plugin} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:DefaultLocale:ERROR</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
           <!-- Tests have every check of main code but the null checks. -->
           <execution>
-            <id>default-testCompile</id>
+            <id>lint-tests</id><phase>${lint.phase}</phase><goals><goal>testCompile</goal></goals>
             <configuration>
+              <outputDirectory>${project.build.directory}/lint/tests</outputDirectory>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-processing,-serial,-classfile</arg>
                 <arg>-Werror</arg>
@@ -365,7 +379,7 @@
           </java>
         </configuration>
         <executions>
-          <execution><id>format</id><phase>validate</phase><goals><goal>check</goal></goals></execution>
+          <execution><id>format</id><phase>${lint.phase}</phase><goals><goal>check</goal></goals></execution>
         </executions>
       </plugin>
       <plugin>
@@ -402,6 +416,17 @@
             <murmuration.build.java>${java.home}</murmuration.build.java>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution><id>default-test</id><phase>${test.untagged.phase}</phase></execution>
+          <execution>
+            <id>tagged</id><phase>${test.tagged.phase}</phase><goals><goal>test</goal></goals>
+            <configuration>
+              <groups>any()</groups>
+              <!-- A class can have tests of both kinds. -->
+              <reportsDirectory>${project.build.directory}/surefire-reports/tagged</reportsDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin>
@@ -430,7 +455,7 @@
         </dependencies>
         <executions>
           <execution>
-            <id>build</id><goals><goal>enforce</goal></goals>
+            <id>build</id><phase>${lint.phase}</phase><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
                 <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
@@ -439,9 +464,8 @@
               </rules>
             </configuration>
           </execution>
-          <!-- Not in validate: there, alone, the modules of this project cannot be resolved yet. -->
           <execution>
-            <id>dependencies</id><phase>process-resources</phase><goals><goal>enforce</goal></goals>
+            <id>dependencies</id><phase>${lint.phase}</phase><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
                 <dependencyConvergence><uniqueVersions>true</uniqueVersions></dependencyConvergence>
@@ -468,7 +492,7 @@
           </execution>
           <!-- Opens all jars, so it runs in verification/lab only, which has those of all modules. -->
           <execution>
-            <id>classes</id><phase>process-resources</phase><goals><goal>enforce</goal></goals>
+            <id>classes</id><phase>${lint.phase}</phase><goals><goal>enforce</goal></goals>
             <configuration>
               <skip>${checks.no.classes}</skip>
               <rules>
@@ -482,7 +506,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>libraries-log-through-slf4j</id><phase>process-resources</phase><goals><goal>enforce</goal></goals>
+            <id>libraries-log-through-slf4j</id><phase>${lint.phase}</phase><goals><goal>enforce</goal></goals>
             <configuration>
               <skip>${ships.logback}</skip>
               <rules>
@@ -535,42 +559,38 @@
       </build>
     </profile>
     <profile>
-      <!--
-        Classes and jars without any check, in a folder of their own: for the launcher, and for who installs the
-        libraries. What runs in the phase `none` does not run, nor is its plugin downloaded.
-      -->
+      <!-- A test that is named with -Dtest runs in `test`, and once, whatever it needs. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <groups/>
+        <test.tagged.phase>none</test.tagged.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- So do tests that are chosen with -Dgroups. -->
+      <id>chosen-tags</id>
+      <activation><property><name>groups</name></property></activation>
+      <properties>
+        <test.tagged.phase>none</test.tagged.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Classes and jars without any check, in a folder of their own: for the launcher, and for who installs the libraries. -->
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <properties>
         <build.folder>target/quick</build.folder>
         <maven.test.skip>true</maven.test.skip>
+        <test.untagged.phase>none</test.untagged.phase>
+        <test.tagged.phase>none</test.tagged.phase>
+        <lint.phase>none</lint.phase>
       </properties>
       <build>
         <plugins>
           <plugin>
-            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
-            <executions><execution><id>format</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution><id>build</id><phase>none</phase></execution>
-              <execution><id>dependencies</id><phase>none</phase></execution>
-              <execution><id>classes</id><phase>none</phase></execution>
-              <execution><id>libraries-log-through-slf4j</id><phase>none</phase></execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
+            <configuration><annotationProcessorPaths combine.self="override"/></configuration>
             <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
           </plugin>
         </plugins>
@@ -743,13 +763,9 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"><arg>-XDstringConcat=inline</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
             <executions>
-              <execution><id>default-testCompile</id><configuration><compilerArgs combine.self="override"/></configuration></execution>
+              <execution><id>lint-main</id><phase>none</phase></execution>
+              <execution><id>lint-tests</id><phase>none</phase></execution>
             </executions>
           </plugin>
         </plugins>

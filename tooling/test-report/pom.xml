@@ -26,6 +26,8 @@
         <!-- Without a processor path, javac looks for plugins on the class path, and finds the one that it is to compile. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- Its check would warn that this module has no classes of tests. -->
+          <useIncrementalCompilation>false</useIncrementalCompilation>
           <annotationProcessorPaths combine.self="merge" combine.children="append">
             <path><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></path>
           </annotationProcessorPaths>

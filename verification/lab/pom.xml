@@ -16,7 +16,6 @@
     <test.jvm.heap>-Xmx2g</test.jvm.heap>
     <!-- One of them may wait for another: clusters of processes run one after the other. -->
     <test.jvm.forks>3</test.jvm.forks>
-    <skipTests>${test.skip.lab}</skipTests>
     <ships.logback>true</ships.logback>
     <checks.no.classes>false</checks.no.classes>
     <!-- A program of this checkout, no library. -->

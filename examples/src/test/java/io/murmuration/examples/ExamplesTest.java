@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs each example with its command. It must end by itself, and log no error. */
 @Tag("process")
-@Tag("turn-6")
+@Tag("release")
 class ExamplesTest {
 
     @TempDir

@@ -16,8 +16,10 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class AkkaManifestsTest {
 
     private final AtomicInteger opened = new AtomicInteger();

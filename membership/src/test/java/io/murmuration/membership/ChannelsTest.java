@@ -7,8 +7,10 @@ import io.murmuration.gossip.channel.Peer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class ChannelsTest {
 
     /** Sends the largest message once, 50 ms after it is asked to. A short one is malformed. */

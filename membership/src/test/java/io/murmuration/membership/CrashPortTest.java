@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The port by which a member without consensus shows its crash. */
+@Tag("real-time")
 class CrashPortTest {
 
     private static final NodeId B = new NodeId("b", 7);

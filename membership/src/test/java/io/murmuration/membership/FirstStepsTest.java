@@ -16,10 +16,12 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** What a node says when it does not join, or when others cannot reach one of its parts. */
+@Tag("real-time")
 class FirstStepsTest {
 
     private static final String SEEDS = "murmuration.membership.seeds = \"127.0.0.1:1\"";

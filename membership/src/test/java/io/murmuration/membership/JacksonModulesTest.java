@@ -15,11 +15,13 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Akka loads in an application that includes none of the recommended settings. */
+@Tag("real-time")
 class JacksonModulesTest {
 
     private static final String ROOT = "akka.serialization.jackson.";

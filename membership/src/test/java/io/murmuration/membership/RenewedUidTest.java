@@ -24,9 +24,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node whose clock was set back learns that the cluster knows a higher uid of its name. */
+@Tag("real-time")
 class RenewedUidTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -18,9 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches between nodes, when messages may be lost and the published view is behind. */
+@Tag("real-time")
 class WatchActorTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

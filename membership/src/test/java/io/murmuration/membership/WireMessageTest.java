@@ -21,10 +21,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.concurrent.duration.FiniteDuration;
 
 /** The bytes of applications' messages, which old and new nodes exchange. */
+@Tag("real-time")
 class WireMessageTest {
 
     enum Size {

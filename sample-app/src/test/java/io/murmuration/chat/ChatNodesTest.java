@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Real nodes in one process, over real sockets; every wait is for a line on a screen. */
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ChatNodesTest {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * hear is lost: so it dies with messages that are half done, and those are the ones that could be
  * lost or come twice.
  */
+@Tag("real-time")
 @Tag("faults")
 class SuddenDeathTest {
 

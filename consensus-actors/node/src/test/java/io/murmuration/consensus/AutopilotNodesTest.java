@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The autopilot with real replicas. */
+@Tag("real-time")
 @Tag("faults")
 @Execution(ExecutionMode.CONCURRENT)
 class AutopilotNodesTest {

@@ -21,12 +21,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Invalid input is rejected and changes nothing. The message says what is wrong, where, and what to
  * do.
  */
+@Tag("real-time")
 class BadInputTest {
 
     private static TestNode node;

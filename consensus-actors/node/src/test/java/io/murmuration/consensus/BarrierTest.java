@@ -25,9 +25,11 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The public API of barriers and latches, on a cluster of one node. */
+@Tag("real-time")
 class BarrierTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

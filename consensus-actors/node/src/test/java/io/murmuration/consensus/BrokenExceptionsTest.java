@@ -13,10 +13,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.NotImplementedError;
 
 /** The application throws an exception whose message cannot be read. */
+@Tag("real-time")
 class BrokenExceptionsTest {
 
     private static final class Broken extends RuntimeException {

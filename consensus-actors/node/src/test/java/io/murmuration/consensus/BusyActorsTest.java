@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node stops while one of its workers or entities is in a message. */
+@Tag("real-time")
 @Tag("slow")
 class BusyActorsTest {
 

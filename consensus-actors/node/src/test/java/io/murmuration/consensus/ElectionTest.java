@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Elections, on a cluster of one node. */
+@Tag("real-time")
 @Timeout(60)
 class ElectionTest {
 

@@ -16,9 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes whose program neither joins nor starts: their first request does it. */
+@Tag("real-time")
 class FirstRequestTest {
 
     private static final String SETTINGS = """

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The session of a slot ends while an entity is created, or reads a message. */
+@Tag("real-time")
 @Tag("slow")
 class LateEntitiesTest {
 

@@ -18,9 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Code that runs while a node leads or holds a lock. */
+@Tag("real-time")
 class LeaderTaskTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

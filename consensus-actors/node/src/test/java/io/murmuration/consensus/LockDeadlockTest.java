@@ -24,10 +24,12 @@ import java.util.concurrent.CyclicBarrier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Deadlocks as programs see them, on two nodes. */
+@Tag("real-time")
 class LockDeadlockTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -29,10 +29,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The public API of locks, on a cluster of one node. */
+@Tag("real-time")
 class LocksTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

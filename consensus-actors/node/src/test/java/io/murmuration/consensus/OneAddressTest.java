@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings {@code murmuration.host} and {@code murmuration.insecure}. */
+@Tag("real-time")
 @Tag("slow")
 class OneAddressTest {
 

@@ -33,9 +33,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The public API, on a cluster of one node. */
+@Tag("real-time")
 class OneNodeTest {
 
     private static final Bytes VALUE = Bytes.of("value");

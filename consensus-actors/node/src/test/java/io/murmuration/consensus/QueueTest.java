@@ -34,10 +34,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The public API of queues, on a cluster of one node. */
+@Tag("real-time")
 class QueueTest {
 
     private static final Duration LONG = Duration.ofSeconds(60);

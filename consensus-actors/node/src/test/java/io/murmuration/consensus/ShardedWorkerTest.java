@@ -26,6 +26,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A sharded worker, on real nodes in this process. */
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(120)
 @Tag("slow")

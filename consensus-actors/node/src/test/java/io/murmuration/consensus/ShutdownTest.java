@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** A node that is told to stop waits for the code that it runs. */
+@Tag("real-time")
 @Tag("slow")
 class ShutdownTest {
 

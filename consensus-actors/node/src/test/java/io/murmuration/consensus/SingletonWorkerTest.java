@@ -33,6 +33,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Singleton workers, on real nodes in this process. */
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(120)
 class SingletonWorkerTest {

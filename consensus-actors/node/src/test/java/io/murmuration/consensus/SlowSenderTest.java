@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node stops while it serializes a message for an entity. */
+@Tag("real-time")
 @Tag("slow")
 class SlowSenderTest {
 

@@ -25,11 +25,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The start of consensus in an actor system of the application, which does not call join. */
+@Tag("real-time")
 class StartTest {
 
     private final List<ActorTestKit> kits = new ArrayList<>();

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * with the sources of those versions. It writes another one for each new version of a stored
  * format.
  */
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class StoredDirectoryTest {

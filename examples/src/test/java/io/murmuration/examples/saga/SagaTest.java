@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
  * can stop each at any point: before it begins, before each transaction of a database, before and
  * after its commit, and before the acknowledgement.
  */
+@Tag("real-time")
 @MurmurationTest(nodes = 3)
 @Timeout(120)
 @Tag("slow")

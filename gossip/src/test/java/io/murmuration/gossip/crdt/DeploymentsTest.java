@@ -117,7 +117,7 @@ class DeploymentsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("turn-0")
+    @Tag("simulations")
     void aThousandRestartsTakeConstantMemoryAndKeepEachCount(boolean inOrder) {
         Host<Replication> stays = ready("stays");
         long most = 0;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real nodes of Akka Cluster that have no seed nodes. */
+@Tag("real-time")
 class ClusterFormationTest {
 
     private static final String FORMING = """
@@ -60,7 +61,7 @@ class ClusterFormationTest {
     }
 
     @Test
-    @Tag("turn-5")
+    @Tag("faults")
     void nodesFormOneClusterAndOneThatLeavesTakesItsRecordAlong() {
         for (int number = 1; number <= 3; number++) {
             nodes.add(new AkkaNode(links, number, FORMING));

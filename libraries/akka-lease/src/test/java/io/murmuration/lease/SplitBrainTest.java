@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Three nodes of Akka Cluster with a singleton, whose oldest node is cut off. */
+@Tag("real-time")
 @Tag("faults")
 @Execution(ExecutionMode.CONCURRENT)
 class SplitBrainTest {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Documents as editors and shells save them. */
+@Tag("cluster")
 @MurmurationTest(nodes = 1)
 @Tag("slow")
 class SavedDocumentsTest {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class FileFenceTest {
     }
 
     @Test
+    @Tag("real-time")
     void holdersOfTheSameTokenWorkTogetherAndALaterOneWaits() throws Exception {
         FileFence.Permit one = fence.enter("a", 7);
         FileFence.Permit other = fence.enter("a", 7);
@@ -89,6 +91,7 @@ class FileFenceTest {
     }
 
     @Test
+    @Tag("real-time")
     void patienceEnds() throws Exception {
         FileFence impatient = FileFence.in(folder.resolve("tokens"), Duration.ofMillis(50));
         try (FileFence.Permit former = fence.enter("a", 7)) {

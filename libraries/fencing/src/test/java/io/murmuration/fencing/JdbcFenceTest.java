@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JdbcFenceTest {
@@ -75,6 +76,7 @@ class JdbcFenceTest {
     }
 
     @Test
+    @Tag("real-time")
     void aLaterHolderWaitsForTheTransactionOfAnEarlierOne() throws Exception {
         transaction("a", 1);
         fence.check(first, "a", 7);

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A service of its own with an endpoint. */
+@Tag("real-time")
 class ManagementTest {
 
     private static final String ON = "murmuration.management.enabled = on\n";

@@ -24,10 +24,12 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a real node exports through Micrometer, and what its own endpoint shows. */
+@Tag("real-time")
 class EndpointMetricsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** A process that is no member uses the catalogue too. */
+@Tag("real-time")
 class ClientTest {
 
     private static final ServiceDefinition BILLING = ServiceDefinition.of("billing", 8080);

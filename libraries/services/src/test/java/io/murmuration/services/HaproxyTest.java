@@ -120,7 +120,6 @@ class HaproxyTest {
 
     @Test
     @Tag("faults")
-    @Tag("turn-1")
     void haproxyKeepsTheInstancesWhileTheNodeIsAwayAndRestarts() throws Exception {
         String beside = "services.instances.billing { port = " + server("one")
                 + ", address = \"127.0.0.1\", checks = [{ tcp = on }] }";

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 @MurmurationTest(nodes = 3, config = "murmuration.services.damping.first = 0 s")
 class ManyInstancesTest {
 

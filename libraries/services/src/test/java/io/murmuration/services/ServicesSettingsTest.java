@@ -11,8 +11,10 @@ import io.murmuration.testkit.cluster.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 class ServicesSettingsTest {
 
     private static final String DEFINED = """

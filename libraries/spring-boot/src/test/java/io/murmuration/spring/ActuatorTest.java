@@ -19,6 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ActuatorTest {

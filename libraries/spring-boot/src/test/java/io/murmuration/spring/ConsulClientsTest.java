@@ -14,6 +14,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** An application whose Spring Cloud Consul is connected to its own port. */
+@Tag("real-time")
 @Tag("slow")
 class ConsulClientsTest {
 

@@ -38,6 +38,7 @@ import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.env.Environment;
 
 /** {@code spring.config.import=murmuration:} at the start of an application. */
+@Tag("real-time")
 @Tag("slow")
 class ImportTest {
 

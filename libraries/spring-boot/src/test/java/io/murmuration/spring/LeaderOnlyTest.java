@@ -27,6 +27,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class LeaderOnlyTest {

@@ -44,6 +44,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+@Tag("real-time")
 @Tag("slow")
 class MurmurationCacheManagerTest {
 

@@ -17,11 +17,13 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Without an application context: Quarkus and Micronaut have ShedLock, too. */
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 class MurmurationLockProviderTest {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * -Dmurmuration.pool.runs=50} repeats it.
  */
 @Tag("process")
-@Tag("turn-0")
+@Tag("rollouts")
 class PoolTest {
 
     private static final int RUNS = Integer.getInteger("murmuration.pool.runs", 2);

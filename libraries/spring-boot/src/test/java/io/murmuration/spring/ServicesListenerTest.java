@@ -31,6 +31,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /** An application is in rotation only while its servers listen. */
+@Tag("real-time")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class ServicesListenerTest {

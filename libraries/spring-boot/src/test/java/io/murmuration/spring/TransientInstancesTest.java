@@ -34,6 +34,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
 
+@Tag("process")
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
 class TransientInstancesTest {
@@ -121,8 +122,7 @@ class TransientInstancesTest {
     }
 
     @Test
-    @Tag("process")
-    @Tag("turn-0")
+    @Tag("rollouts")
     void anInstanceIsNotReadyWhileItsHeapCannotHoldTheStore(@TempDir Path folder) throws Exception {
         try (ConfigurableApplicationContext old = first()) {
             int keys = 28;

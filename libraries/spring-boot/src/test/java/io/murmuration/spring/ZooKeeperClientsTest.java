@@ -22,6 +22,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** Applications whose Curator is connected to their own port. */
+@Tag("real-time")
 @Tag("slow")
 class ZooKeeperClientsTest {
 

@@ -6,8 +6,10 @@ import io.murmuration.membership.member.Address;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class HostNamesTest {
 
     @Test

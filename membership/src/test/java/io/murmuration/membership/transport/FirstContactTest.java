@@ -22,12 +22,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * If the first contact with a node runs into its timeout while a message of that node arrives, Akka
  * quarantines the node: it gets no more messages.
  */
+@Tag("real-time")
 class FirstContactTest {
 
     private static final Duration STEP = Duration.ofMillis(20);

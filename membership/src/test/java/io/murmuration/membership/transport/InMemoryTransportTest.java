@@ -7,8 +7,10 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import io.murmuration.membership.member.Address;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class InMemoryTransportTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create();

@@ -35,9 +35,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What nodes with keys accept. A socket of the test receives packets and sends copies of them. */
+@Tag("real-time")
 class SealedTransportTest {
 
     private static final ActorTestKit KIT = ActorTestKit.create();

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("process")
 class UdpSocketTest {
 
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -111,7 +112,6 @@ class UdpSocketTest {
      * take up the room of the socket.
      */
     @Test
-    @Tag("process")
     void deadNeighboursDoNotMakeTheSenderWait() throws Exception {
         String network = "ip link add near type veth peer name far && ip address add 10.0.0.1/24 dev near"
                 + " && ip link set near up && ip link set far up";

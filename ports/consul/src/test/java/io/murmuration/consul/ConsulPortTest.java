@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The port with real sockets. */
+@Tag("real-time")
 @Tag("slow")
 @Timeout(120)
 class ConsulPortTest {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The port in an actor system whose application never uses the node. */
+@Tag("real-time")
 @Tag("slow")
 class PortInServiceTest {
 

@@ -7,9 +7,11 @@ import io.murmuration.benchmarks.store.ConsulRun.Kind;
 import io.murmuration.benchmarks.store.ConsulRun.Sample;
 import io.murmuration.benchmarks.store.Contenders;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("lab")
 class ConsulCommandTest {
 
     @ParameterizedTest

@@ -6,8 +6,10 @@ import io.murmuration.benchmarks.store.EmbeddingRounds.Cost;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class EmbeddingCommandTest {
 
     @Test

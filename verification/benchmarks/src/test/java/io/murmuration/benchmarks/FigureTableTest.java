@@ -10,8 +10,10 @@ import io.murmuration.benchmarks.Figure.Bound;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class FigureTableTest {
 
     private static final Figure FAST = figure("fast", 1_200_000, Bound.atLeast(1_000_000));

@@ -8,8 +8,10 @@ import io.murmuration.benchmarks.membership.Measure;
 import io.murmuration.benchmarks.membership.MembershipRounds.Result;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class MembershipCommandTest {
 
     private static Result result(Contender contender, int nodes, Measure measure, Double... values) {

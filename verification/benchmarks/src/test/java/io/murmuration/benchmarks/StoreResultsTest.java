@@ -17,9 +17,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalDouble;
 import javax.imageio.ImageIO;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("lab")
 class StoreResultsTest {
 
     private static final Plan PLAN =

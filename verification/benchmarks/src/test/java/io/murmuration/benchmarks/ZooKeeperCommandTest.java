@@ -7,9 +7,11 @@ import io.murmuration.benchmarks.store.ZooKeeperApi;
 import io.murmuration.benchmarks.store.ZooKeeperRun.Kind;
 import io.murmuration.benchmarks.store.ZooKeeperRun.Sample;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("lab")
 class ZooKeeperCommandTest {
 
     @ParameterizedTest

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * How both sides learn that their requests to each other are lost; the test plays the other side.
  */
+@Tag("real-time")
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")

@@ -13,11 +13,13 @@ import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Tag("real-time")
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class ArteryTransportTest {

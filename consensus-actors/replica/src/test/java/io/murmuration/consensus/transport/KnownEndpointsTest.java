@@ -10,9 +10,11 @@ import io.murmuration.consensus.wire.Packet;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("real-time")
 @Timeout(60)
 class KnownEndpointsTest {
 

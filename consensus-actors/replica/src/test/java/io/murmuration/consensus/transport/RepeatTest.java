@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ticks of replicas come from {@link Transport#repeat}. */
+@Tag("real-time")
 class RepeatTest {
 
     private static final long MILLI = 1_000_000;

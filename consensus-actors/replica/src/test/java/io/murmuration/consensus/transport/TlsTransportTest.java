@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections with TLS do all that others do, and tell who may not connect why. */
+@Tag("real-time")
 @Tag("slow")
 class TlsTransportTest extends SocketTransportTest {
 

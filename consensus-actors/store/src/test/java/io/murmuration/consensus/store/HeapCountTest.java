@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store counts is within a quarter of the heap that it takes, in a JVM of its own. */
+@Tag("process")
 @Tag("slow")
 class HeapCountTest {
 

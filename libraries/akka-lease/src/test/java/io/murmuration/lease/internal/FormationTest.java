@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Formation on a real store in virtual time, with a model of Akka's cluster. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 @Tag("slow")
 class FormationTest {

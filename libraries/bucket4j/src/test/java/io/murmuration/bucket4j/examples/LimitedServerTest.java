@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two instances of {@link LimitedServer} as processes. The third voter runs in this process. */
 @Tag("process")
-@Tag("turn-4")
+@Tag("rollouts")
 class LimitedServerTest {
 
     private static final int CALLERS = 4;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks of a server with a self-signed certificate for {@code billing.example.com}. */
+@Tag("process")
 @Timeout(120)
 @Tag("slow")
 class HttpsProbeTest {

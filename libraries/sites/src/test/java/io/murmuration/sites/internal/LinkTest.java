@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two clusters in virtual time, whose members have the same names. East copies west. */
+@Tag("cluster")
 @Tag("slow")
 class LinkTest {
 

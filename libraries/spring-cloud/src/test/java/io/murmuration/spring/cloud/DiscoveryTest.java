@@ -61,6 +61,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
+@Tag("real-time")
 @Tag("slow")
 class DiscoveryTest {
 

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Faults that were reported of other servers of this API. */
+@Tag("real-time")
 class KnownFaultsTest {
 
     private static final String KV = "etcdserverpb.KV/";

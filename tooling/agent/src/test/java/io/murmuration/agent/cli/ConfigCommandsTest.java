@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands of configuration against a real cluster of one node. */
-@Tag("turn-7")
+@Tag("process")
+@Tag("operation")
 class ConfigCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

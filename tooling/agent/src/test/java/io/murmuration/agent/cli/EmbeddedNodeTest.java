@@ -37,7 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands with a service that has switched its endpoint on, and with a client. */
-@Tag("turn-7")
+@Tag("real-time")
+@Tag("operation")
 class EmbeddedNodeTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -13,10 +13,12 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** The list of documents, from a mock that may stop in the middle of its response. */
+@Tag("real-time")
 class ListingTest {
 
     private static final String WHOLE = "{\"documents\":[{\"name\":\"a\",\"version\":1,\"content\":\"x\"},"

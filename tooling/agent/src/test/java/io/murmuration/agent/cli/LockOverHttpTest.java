@@ -19,9 +19,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Waits for a lock at a fake node, whose first lease expires meanwhile. */
+@Tag("real-time")
 class LockOverHttpTest {
 
     private static final Duration TTL = Duration.ofMillis(60);

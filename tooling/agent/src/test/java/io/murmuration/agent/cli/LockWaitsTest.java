@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code lock waits} against a real cluster of one node. */
+@Tag("real-time")
 @Tag("slow")
 class LockWaitsTest {
 

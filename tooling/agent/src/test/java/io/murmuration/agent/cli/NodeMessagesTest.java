@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** The messages for common mistakes with addresses and names. */
+@Tag("real-time")
 class NodeMessagesTest {
 
     /** Too long for a host name, so no name service is queried. */

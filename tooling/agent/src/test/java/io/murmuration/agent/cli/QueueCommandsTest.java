@@ -47,7 +47,8 @@ import picocli.CommandLine;
 /**
  * The commands of queues, barriers, latches, numbers and jobs against a real cluster of one node.
  */
-@Tag("turn-7")
+@Tag("real-time")
+@Tag("operation")
 class QueueCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with keys and sockets lose their majority, and an admin recovers it at a client node. */
+@Tag("real-time")
 class RecoverCommandTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);
@@ -66,7 +67,6 @@ class RecoverCommandTest {
     }
 
     @Test
-    @Tag("turn-1")
     @Tag("faults")
     void everyoneIsToldWhoIsGoneAndFollowsTheRecovery() throws IOException, InterruptedException {
         for (String name : List.of("alpha", "beta", "gamma", "web")) {

@@ -50,8 +50,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Three nodes with keys, under load. */
-@Tag("turn-4")
-@Tag("faults")
+@Tag("real-time")
+@Tag("operation")
 class SecuredClusterTest {
 
     private static final List<String> NODES = List.of("alpha", "beta", "gamma");

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Nodes with files that the command {@code keys} has made, and what they refuse. */
-@Tag("turn-7")
+@Tag("real-time")
+@Tag("operation")
 class SecuredNodesTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The commands of services against a real cluster of one node. */
-@Tag("turn-7")
+@Tag("real-time")
+@Tag("operation")
 class ServiceCommandTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -17,11 +17,13 @@ import java.util.Queue;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /** The watch of a service while its node fails. The node is a mock with prepared responses. */
+@Tag("real-time")
 @Timeout(120)
 class ServiceWatchTest {
 

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Events, queries and round trips with keys: alpha has the store, beta only gossips. */
-@Tag("turn-7")
+@Tag("real-time")
+@Tag("operation")
 class TopicCommandsTest {
 
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);

@@ -6,8 +6,10 @@ import io.murmuration.membership.LocalCache;
 import io.murmuration.membership.Topic;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 class CacheInClusterTest {
 
     private static final Duration MAX_AGE = Duration.ofSeconds(20);

@@ -36,9 +36,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mistakes of an application affect nothing else on its node. */
+@Tag("cluster")
 @MurmurationTest(nodes = 1)
 class CallersTest {
 

@@ -21,9 +21,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three nodes are lost, and the third has all data. */
+@Tag("cluster")
 class ClusterRecoveryTest {
 
     private static final String GROUP = "memo";

@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Virtual time beside work in the common pool, through which Akka passes the reply to an ask. */
+@Tag("real-time")
 class CommonPoolTest {
 
     private final VirtualTimeLoop loop = new VirtualTimeLoop();

@@ -13,11 +13,13 @@ import io.murmuration.consensus.log.MemoryDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that start from a copy of a data directory. No write of the others may be lost. */
+@Tag("cluster")
 class CopiedDirectoryTest {
 
     private static final int ORDERS = 5;

@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gains from a crash that is known at once, and what a firewall cannot break. */
+@Tag("cluster")
 class CrashTest {
 
     private static final String ENDS = "murmuration.consensus.client.end-sessions-on-crash = on\n";

@@ -9,9 +9,11 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A worker whose class of messages is renamed. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class DescriptionsTest {
 

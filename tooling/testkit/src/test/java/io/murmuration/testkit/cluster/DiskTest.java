@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Errors and events when the disk of a running node fails. */
+@Tag("cluster")
 class DiskTest {
 
     private static final Duration MOMENT = Duration.ofMillis(200);

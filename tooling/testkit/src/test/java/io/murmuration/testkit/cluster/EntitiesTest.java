@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import scala.NotImplementedError;
 
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class EntitiesTest {
 

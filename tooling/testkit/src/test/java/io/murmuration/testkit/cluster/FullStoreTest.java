@@ -30,9 +30,11 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What frees space, and what keeps a cluster working, goes on in a full store. */
+@Tag("cluster")
 class FullStoreTest {
 
     private static final Duration LONG = Duration.ofMinutes(10);

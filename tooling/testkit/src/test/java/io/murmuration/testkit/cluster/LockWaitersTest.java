@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests for a lock use up the node's limit of pending requests. */
+@Tag("cluster")
 @MurmurationTest(nodes = 1, config = "murmuration.consensus.client.max-waiting = 20")
 class LockWaitersTest {
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A recovery loses a whole topic, while its subscribers keep running. */
+@Tag("real-time")
 @Tag("slow")
 class LostTopicTest {
 

@@ -26,9 +26,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counters, values, ids and rate limits on three nodes. */
+@Tag("real-time")
 @MurmurationTest
 class NumbersTest {
 

@@ -13,11 +13,13 @@ import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.log.MemoryDirectory;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups of applications after damage to a replica, or without space in the store. */
+@Tag("cluster")
 class OwnGroupsTest {
 
     private static List<String> voters(Cluster cluster, ReplicatedGroup<?, ?> group) {

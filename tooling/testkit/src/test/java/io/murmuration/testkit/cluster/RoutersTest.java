@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Routers over a group whose actors run on several nodes. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class RoutersTest {
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The majority is lost, and an admin recovers the store at a node that runs. */
+@Tag("cluster")
 @Tag("slow")
 class RunningRecoveryTest {
 

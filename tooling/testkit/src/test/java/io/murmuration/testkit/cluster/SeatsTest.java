@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes have replicas after nodes were removed, replaced or isolated. */
+@Tag("cluster")
 class SeatsTest {
 
     private static Cluster start(int nodes) {

@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queues, barriers and latches when a node dies. */
+@Tag("cluster")
 class SharedWorkTest {
 
     private static final Duration LONG = Duration.ofMinutes(10);

@@ -10,9 +10,11 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages to the slots of sharded workers. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class SlotsTest {
 

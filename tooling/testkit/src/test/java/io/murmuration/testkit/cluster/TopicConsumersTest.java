@@ -19,9 +19,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One consumer for a name, messages that always fail, and objects as payloads. */
+@Tag("real-time")
 @MurmurationTest(nodes = 1)
 class TopicConsumersTest {
 

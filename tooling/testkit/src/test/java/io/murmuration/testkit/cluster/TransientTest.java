@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Instances that never come back. */
+@Tag("cluster")
 @Tag("slow")
 class TransientTest {
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 @Tag("slow")
 class TreeLocksTest {

@@ -14,8 +14,10 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 @MurmurationTest
 class ValueLimitTest {
 

@@ -10,8 +10,10 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 @MurmurationTest(nodes = 1)
 class WatchersTest {
 

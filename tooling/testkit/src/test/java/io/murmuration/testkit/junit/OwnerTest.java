@@ -8,8 +8,10 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class OwnerTest {
 

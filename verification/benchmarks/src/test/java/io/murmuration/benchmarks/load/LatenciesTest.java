@@ -2,8 +2,10 @@ package io.murmuration.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class LatenciesTest {
 
     @Test

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The BOM repeats the list of the libraries. */
+@Tag("real-time")
 class BomTest {
 
     /** Modules that are programs. */

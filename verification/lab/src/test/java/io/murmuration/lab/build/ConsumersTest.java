@@ -33,9 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Builds a release into a folder and checks it, then builds and runs the applications in {@code
  * verification/consumers} with it.
  */
-@Tag("turn-3")
+@Tag("release")
 @Tag("process")
-@Tag("consumers")
 @ExtendWith(WholeMachine.class)
 class ConsumersTest {
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * In a container, process 1 gets the processes that have lost their parent, as health checks may
  * leave them. The node here is a program that ends when such a process has ended and was collected.
  */
+@Tag("process")
 class OrphansTest {
 
     private static final String NODE = """

@@ -25,9 +25,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packages that {@code deploy/package/build} makes. */
-@Tag("turn-7")
+@Tag("release")
 @Tag("process")
-@Tag("consumers")
 @ExtendWith(WholeMachine.class)
 class PackageTest {
 

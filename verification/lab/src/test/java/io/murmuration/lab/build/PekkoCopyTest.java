@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code tooling/pekko/PekkoCopy.java} on small projects. */
-@Tag("turn-5")
+@Tag("pekko")
 @Tag("process")
 class PekkoCopyTest {
 

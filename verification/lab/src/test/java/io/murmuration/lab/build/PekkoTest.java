@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Builds the libraries for Pekko, and runs {@code tooling/pekko/MixedNode.java} on both kinds. */
-@Tag("turn-5")
+@Tag("pekko")
 @Tag("process")
 @ExtendWith(WholeMachine.class)
 class PekkoTest {

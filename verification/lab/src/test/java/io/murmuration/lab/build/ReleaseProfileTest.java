@@ -17,9 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The profile {@code release} without the values of a release. {@link ConsumersTest} builds a whole
  * one.
  */
-@Tag("turn-3")
+@Tag("release")
 @Tag("process")
-@Tag("consumers")
 @ExtendWith(WholeMachine.class)
 class ReleaseProfileTest {
 

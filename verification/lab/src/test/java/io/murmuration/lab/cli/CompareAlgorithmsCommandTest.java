@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+@Tag("lab")
 class CompareAlgorithmsCommandTest {
 
     private static final Path PAGE = Path.of("../../docs/internals/algorithms.md");
@@ -35,7 +36,7 @@ class CompareAlgorithmsCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"consensus", "election", "lock", "commit"})
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     void theManualHasTheTableThatIsPrinted(String problem) throws IOException {
         assertThat(run("compare " + problem)).isEqualTo(ExitCode.OK);
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-@Tag("turn-6")
+@Tag("lab")
+@Tag("planted-bugs")
 class CompareDetectorsCommandTest {
 
     private final StringWriter out = new StringWriter();

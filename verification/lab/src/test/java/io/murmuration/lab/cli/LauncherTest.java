@@ -12,10 +12,12 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The launcher script, with a fake {@code java} that prints its locale. */
+@Tag("process")
 class LauncherTest {
 
     @TempDir

@@ -6,8 +6,10 @@ import io.murmuration.lab.raft.Invariant;
 import io.murmuration.lab.simulation.SeedReport;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class SeedReportTextTest {
 
     private static SeedReport report(List<SeedReport.Failure> failures, List<String> missing) {

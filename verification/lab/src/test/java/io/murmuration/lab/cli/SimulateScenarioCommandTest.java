@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+@Tag("lab")
 class SimulateScenarioCommandTest {
 
     private static final String QUICK = "a-write-costs-two-round-trips";

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.lab.swim.SimulationReport;
 import io.murmuration.lab.swim.SimulationReport.Times;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class SimulationTextTest {
 
     private static SimulationReport report(long heal, long ownSideFailures, boolean digestsEqual) {

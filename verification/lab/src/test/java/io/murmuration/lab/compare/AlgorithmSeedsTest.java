@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * More seeds with {@code murmuration simulate algorithms}. Each turn of continuous integration has
  * its own.
  */
+@Tag("lab")
 class AlgorithmSeedsTest {
 
     private static final int SEEDS = Integer.getInteger("murmuration.seeds", 200);
@@ -22,7 +23,7 @@ class AlgorithmSeedsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("slow")
+    @Tag("simulations")
     void agreementValidityIntegrityAndTerminationHoldWithTheAllowedFaults(Algorithm algorithm) {
         SeedReport report =
                 new AlgorithmSeeds(List.of(algorithm.title())).run(FIRST, FIRST + SEEDS - 1, SeedPool.Limits.none());

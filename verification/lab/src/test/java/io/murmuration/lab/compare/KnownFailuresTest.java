@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.lab.compare.Comparison.Cell;
 import io.murmuration.lab.model.LockClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the papers and their critics say goes wrong does, and only then. */
+@Tag("lab")
 class KnownFailuresTest {
 
     private static Cell play(Algorithm algorithm, Scenario scenario) {

@@ -32,6 +32,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** A script that was written for an earlier release works with this one. */
+@Tag("real-time")
 @ExtendWith(LoneNode.Resolver.class)
 class CommandLineTest {
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A client that uses etcd's port of an earlier release finds its methods, routes, fields and
  * metrics at this one. {@code EtcdConformanceTest} checks what they answer.
  */
+@Tag("real-time")
 class EtcdApiTest {
 
     private final Set<String> today = new TreeSet<>();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that uses the management endpoint of an earlier release works with this one. */
+@Tag("real-time")
 @ExtendWith(LoneNode.Resolver.class)
 @Tag("slow")
 class HttpTest {

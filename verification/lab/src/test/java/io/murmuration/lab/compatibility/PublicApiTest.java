@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Code that was written against an earlier release compiles and links against this one. */
+@Tag("lab")
 class PublicApiTest {
 
     private static final List<String> PACKAGES = List.of(

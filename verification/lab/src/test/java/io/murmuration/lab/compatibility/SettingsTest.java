@@ -29,6 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
@@ -46,6 +47,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  *       application has it.
  * </ul>
  */
+@Tag("lab")
 class SettingsTest {
 
     private static final String ADVICE = "Add the new name, deprecate the old one, keep both working.";

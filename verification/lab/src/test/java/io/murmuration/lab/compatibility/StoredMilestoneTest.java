@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the milestones have stored opens whole: their data directories, and their backups. */
+@Tag("real-time")
 @Tag("slow")
 class StoredMilestoneTest {
 

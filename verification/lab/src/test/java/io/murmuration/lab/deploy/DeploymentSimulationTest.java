@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
  * Deployments with crashes and partitions. More seeds with {@code -Dmurmuration.seeds=5000}, or
  * with {@code murmuration simulate deployments}. Each turn of continuous integration has its own.
  */
-@Tag("slow")
+@Tag("lab")
+@Tag("simulations")
 class DeploymentSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new DeploySeeds();
@@ -35,7 +36,6 @@ class DeploymentSimulationTest {
     }
 
     @Test
-    @Tag("turn-0")
     void theLeaderOf500InstancesSendsNoMoreThanThatOfFive() {
         int writes = 100;
         Deployment small = new Deployment(DeployPlan.quiet(5), Timeline.NONE);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Holds the models to what Serf and Akka Cluster 2.8.5 did with their defaults on loopback: medians
  * of three kills of one further node, and of three windows of traffic.
  */
+@Tag("lab")
 class CalibrationTest {
 
     private static final int SEEDS = 15;

@@ -9,13 +9,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("lab")
 class ComparisonTest {
 
     private static final Comparison.Plan SMALL = new Comparison.Plan(50, 3, 1);
 
     @ParameterizedTest
     @EnumSource(names = {"LOSS_20", "SPLIT"})
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     void atEqualDetectionTimeMurmurationHasTheFewestFalseDeaths(Scenario scenario) {
         List<Comparison.Row> rows = Comparison.play(SMALL, scenario);
         Outcome own = rows.get(0).outcome();
@@ -42,7 +43,7 @@ class ComparisonTest {
     }
 
     @Test
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     void anIdleNodeSendsTheSameInALargerCluster() {
         int nodes = Math.min(Integer.getInteger("murmuration.nodes", 150), Comparison.MAX_NODES);
         Outcome.Traffic small = Comparison.idle(SMALL, Detector.MURMURATION);

@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that is starved or deaf neither hides a crash nor kills a member. */
-@Tag("turn-6")
+@Tag("lab")
+@Tag("planted-bugs")
 class SickObserversTest {
 
     private static Outcome play(Scenario scenario) {

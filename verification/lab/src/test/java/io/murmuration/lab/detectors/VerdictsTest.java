@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.lab.simulation.Simulation;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class VerdictsTest {
 
     private final Simulation simulation = new Simulation(1);

@@ -72,6 +72,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the calls of docs/start/coming-from.md, and checks the differences that it names. */
+@Tag("real-time")
 @MurmurationTest(nodes = 1)
 @Timeout(120)
 @Tag("slow")

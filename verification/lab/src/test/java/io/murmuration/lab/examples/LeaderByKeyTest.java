@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes share out the feeds that they poll, without agreement. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 @Tag("slow")
 class LeaderByKeyTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("process")
 @ExtendWith(WholeMachine.class)
-@Tag("faults")
+@Tag("consul")
 class ConsulConformanceTest {
 
     private static final List<String> CASES = List.of("http", "cli", "prometheus", "traefik", "spring", "python");

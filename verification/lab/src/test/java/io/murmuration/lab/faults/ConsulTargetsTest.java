@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real Prometheus takes its targets from Consul's port. Debian's cannot, conda-forge's can. */
 @Tag("process")
 @ExtendWith(WholeMachine.class)
-@Tag("turn-7")
+@Tag("consul")
 class ConsulTargetsTest {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

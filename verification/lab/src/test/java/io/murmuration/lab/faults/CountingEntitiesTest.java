@@ -33,9 +33,8 @@ import org.postgresql.PGConnection;
  * cut off, killed and replaced. A trigger records each change of a row, and the senders record each
  * answer.
  */
-@Tag("turn-1")
-@Tag("process")
 @Tag("faults")
+@Tag("process")
 @ExtendWith(WholeMachine.class)
 class CountingEntitiesTest {
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("process")
 @ExtendWith(WholeMachine.class)
-@Tag("faults")
+@Tag("etcd")
 class EtcdConformanceTest {
 
     private static final List<String> CASES =

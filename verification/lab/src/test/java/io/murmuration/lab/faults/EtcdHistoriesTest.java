@@ -36,9 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  * properties {@code murmuration.histories.seconds} and {@code murmuration.faults.seed} set duration
  * and seed. {@code JETCD_CLASSPATH} names the jars of jetcd.
  */
-@Tag("turn-4")
+@Tag("etcd")
 @Tag("process")
-@Tag("faults")
 @ExtendWith(WholeMachine.class)
 class EtcdHistoriesTest {
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's API in a cluster that is being upgraded. */
-@Tag("upgrade")
-@Tag("turn-5")
+@Tag("process")
+@Tag("upgrades")
 @ExtendWith(WholeMachine.class)
 class EtcdUpgradeTest {
 

@@ -13,9 +13,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Real nodes with faults. The properties {@code murmuration.faults.seconds} and {@code
  * murmuration.faults.seed} set duration and seed.
  */
-@Tag("turn-0")
-@Tag("process")
 @Tag("faults")
+@Tag("process")
 @ExtendWith(WholeMachine.class)
 class FaultRunTest {
 

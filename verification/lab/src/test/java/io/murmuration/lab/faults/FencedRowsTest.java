@@ -28,9 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lock holders that are paused or killed while they change rows of a real PostgreSQL. */
-@Tag("turn-1")
-@Tag("process")
 @Tag("faults")
+@Tag("process")
 @ExtendWith(WholeMachine.class)
 class FencedRowsTest {
 

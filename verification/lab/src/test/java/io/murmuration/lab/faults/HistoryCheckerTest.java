@@ -6,8 +6,10 @@ import io.murmuration.lab.faults.FaultInjector.Committed;
 import io.murmuration.lab.faults.FaultReport.Outage;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class HistoryCheckerTest {
 
     private final FaultTimeline timeline = new FaultTimeline(moment -> {});

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of milestone 1 goes over to this build and to keys, node by node. */
-@Tag("turn-4")
-@Tag("upgrade")
+@Tag("process")
+@Tag("upgrades")
 @ExtendWith(WholeMachine.class)
 class KeysUpgradeTest {
 

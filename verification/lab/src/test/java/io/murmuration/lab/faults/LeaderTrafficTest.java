@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the leader of transient instances sends to other nodes for a write. The kernel counts the
  * bytes of its connections, and {@code ss} of iproute2 shows them.
  */
+@Tag("process")
 @Tag("long")
 @ExtendWith(WholeMachine.class)
 class LeaderTrafficTest {

@@ -68,7 +68,7 @@ import org.xbill.DNS.Type;
  * keys. Their only connection is a relay to west's store, which takes 100 ms each way.
  */
 @Tag("process")
-@Tag("turn-3")
+@Tag("consul")
 @ExtendWith(WholeMachine.class)
 class LinkedSitesTest {
 

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store is correct in these tests, but the logs of lock clients are not always. */
+@Tag("lab")
 class LockCheckerTest {
 
     private static final Bytes ME = Bytes.of("me");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the last of three nodes still does for its operators, in a cluster with keys. */
-@Tag("turn-1")
+@Tag("process")
 @Tag("faults")
 @ExtendWith(WholeMachine.class)
 class LostMajorityTest {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * properties {@code murmuration.soak.minutes} and {@code murmuration.soak.seed} set the duration
  * and the seed.
  */
+@Tag("process")
 @Tag("long")
 @ExtendWith(WholeMachine.class)
 class MembershipSoakTest {

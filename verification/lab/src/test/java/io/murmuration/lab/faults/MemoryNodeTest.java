@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node without a disk has its log in the heap, too. */
 @Tag("process")
-@Tag("turn-1")
+@Tag("faults")
 class MemoryNodeTest {
 
     private static final int FULL = 507;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The alert rules and the dashboard, with what three nodes export, and a real Prometheus. */
-@Tag("turn-2")
-@Tag("faults")
+@Tag("process")
+@Tag("operation")
 @ExtendWith(WholeMachine.class)
 class MonitoringTest {
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node writes to its log, whatever options it has. */
 @Tag("process")
-@Tag("turn-4")
+@Tag("operation")
 class NodeLogTest {
 
     @ParameterizedTest

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  * pauses of writes are figures; {@code murmuration.pause.millis} sets a limit for them, which needs
  * a quiet machine.
  */
-@Tag("faults")
+@Tag("process")
+@Tag("rollouts")
 @ExtendWith(WholeMachine.class)
 class OrderlyStepsTest {
 
@@ -41,13 +42,11 @@ class OrderlyStepsTest {
     }
 
     @Test
-    @Tag("turn-0")
     void noCallFailsAtTransientInstancesThatStay() throws Exception {
         play(Deployment.TRANSIENT, 1);
     }
 
     @Test
-    @Tag("turn-2")
     void noCallFailsAtDefaultInstancesThatStay() throws Exception {
         play(Deployment.LASTING, 3);
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code simulate scenario pause-under-lock} with a real process that is paused. */
-@Tag("turn-1")
+@Tag("real-time")
 @Tag("faults")
 class PauseUnderLockTest {
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus takes its targets from the catalogue, with the job that the guide shows. */
 @Tag("process")
-@Tag("turn-2")
+@Tag("operation")
 class PrometheusTargetsTest {
 
     private static final Path PROMETHEUS = Path.of("/usr/bin/prometheus");

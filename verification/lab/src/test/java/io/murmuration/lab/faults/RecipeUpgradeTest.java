@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are upgraded before the nodes, which do not know all of their commands. */
-@Tag("upgrade")
-@Tag("turn-5")
+@Tag("process")
+@Tag("upgrades")
 @ExtendWith(WholeMachine.class)
 class RecipeUpgradeTest {
 

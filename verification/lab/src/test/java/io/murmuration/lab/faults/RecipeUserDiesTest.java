@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The scenarios of queues, barriers, services and configuration with a real process: it uses all of
  * them, and is killed.
  */
-@Tag("turn-1")
+@Tag("real-time")
 @Tag("faults")
 class RecipeUserDiesTest {
 

@@ -16,8 +16,10 @@ import io.murmuration.testkit.history.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class RecorderTest {
 
     private static final long SESSION = 7;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Nodes and clients with wrong keys or none are refused, and so are recorded and damaged packets.
  * Each refusal says what to do, and nothing else changes.
  */
-@Tag("turn-2")
+@Tag("process")
 @Tag("faults")
 @ExtendWith(WholeMachine.class)
 class RefusedConnectionsTest extends ThreeSecuredNodes {

@@ -30,7 +30,7 @@ import picocli.CommandLine;
  * Users with keys, tokens and passwords are refused what they may not do. Each refusal says what to
  * do, and nothing else changes.
  */
-@Tag("turn-2")
+@Tag("process")
 @Tag("faults")
 @ExtendWith(WholeMachine.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

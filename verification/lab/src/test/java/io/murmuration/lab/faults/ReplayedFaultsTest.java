@@ -20,9 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replays what real nodes have recorded while they were killed and stopped. */
-@Tag("turn-4")
+@Tag("operation")
 @Tag("process")
-@Tag("faults")
 @ExtendWith(WholeMachine.class)
 class ReplayedFaultsTest {
 

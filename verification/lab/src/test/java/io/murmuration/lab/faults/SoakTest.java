@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * more in the last quarter than in the second. The properties {@code murmuration.soak.minutes} and
  * {@code murmuration.soak.seed} set the duration and the seed.
  */
+@Tag("process")
 @Tag("long")
 @ExtendWith(WholeMachine.class)
 class SoakTest {

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transient nodes whose processes restart in the same pods. */
-@Tag("turn-1")
-@Tag("faults")
+@Tag("process")
+@Tag("rollouts")
 @ExtendWith(WholeMachine.class)
 class TransientRestartTest {
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The two rolling updates of docs/operation/upgrade.md, from milestone 3 to transient instances.
  */
-@Tag("turn-7")
-@Tag("upgrade")
+@Tag("process")
+@Tag("upgrades")
 @ExtendWith(WholeMachine.class)
 class TransientUpgradeTest {
 

@@ -9,8 +9,10 @@ import io.murmuration.consensus.api.WatchEvent.Changed;
 import io.murmuration.testkit.history.RevisionOrder;
 import io.murmuration.testkit.history.Verdict;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class WatchersTest {
 
     private static final long SESSION = 7;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What ten consoles and a scrape every second cost the node that they ask. The property {@code
  * murmuration.watching.seconds} sets how long it is measured, with and without them.
  */
+@Tag("process")
 @Tag("long")
 @ExtendWith(WholeMachine.class)
 class WatchingCostTest {

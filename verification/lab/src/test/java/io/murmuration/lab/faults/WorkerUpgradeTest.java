@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first node of a rolling upgrade, whose leader does not know all of its commands. */
-@Tag("upgrade")
-@Tag("turn-7")
+@Tag("process")
+@Tag("upgrades")
 @ExtendWith(WholeMachine.class)
 class WorkerUpgradeTest {
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("process")
 @ExtendWith(WholeMachine.class)
-@Tag("faults")
+@Tag("zookeeper")
 class ZooKeeperConformanceTest {
 
     private static final String CASES = "cli,kazoo,curator,published,kafka,hbase";

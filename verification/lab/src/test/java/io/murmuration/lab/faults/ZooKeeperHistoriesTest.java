@@ -32,15 +32,15 @@ import org.junit.jupiter.api.io.TempDir;
  * killed and paused. Duration and seed are set as for {@link EtcdHistoriesTest}. The jars are those
  * that the conformance kit has fetched for {@code cli}.
  */
-@Tag("turn-1")
+@Tag("zookeeper")
 @Tag("process")
-@Tag("faults")
 @ExtendWith(WholeMachine.class)
 class ZooKeeperHistoriesTest {
     private static final long SECONDS = Long.getLong("murmuration.histories.seconds", 20);
     private static final long SEED = Long.getLong("murmuration.faults.seed", 1);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Path PROGRAMS = Programs.top().resolve("verification/lab/src/test/resources/zookeeper-clients");
+    private static final Path PROGRAMS =
+            Programs.top().resolve("verification/lab/src/test/resources/zookeeper-clients");
     private static final String CACHE =
             System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
     private static final Path JARS =

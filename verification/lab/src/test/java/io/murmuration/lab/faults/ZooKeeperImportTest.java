@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The port of one process is the source of an import into another, which has keys. */
-@Tag("turn-4")
-@Tag("faults")
+@Tag("real-time")
+@Tag("zookeeper")
 class ZooKeeperImportTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

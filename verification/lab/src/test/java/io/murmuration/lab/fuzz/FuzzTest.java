@@ -41,7 +41,8 @@ import org.junit.jupiter.api.Test;
  * murmuration.fuzz.inputs} sets their number instead, and {@code murmuration.fuzz.seed} the first
  * seed.
  */
-@Tag("slow")
+@Tag("real-time")
+@Tag("simulations")
 class FuzzTest {
 
     private static final int INPUTS = Integer.getInteger("murmuration.fuzz.inputs", 0);

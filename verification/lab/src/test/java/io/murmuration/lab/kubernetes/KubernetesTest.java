@@ -29,9 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * What Kubernetes does to the pods of {@code deploy/kubernetes}, on one machine. Network namespaces
  * are the pods.
  */
-@Tag("turn-4")
+@Tag("rollouts")
 @Tag("process")
-@Tag("faults")
 @ExtendWith(WholeMachine.class)
 class KubernetesTest {
 

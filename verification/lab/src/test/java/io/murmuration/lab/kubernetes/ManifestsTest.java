@@ -21,8 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class ManifestsTest {
 
     private static final Path FILE = Programs.top().resolve("deploy/kubernetes/murmuration.yaml");

@@ -32,9 +32,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The behaviour on both sides of a network partition in docs/internals/guarantees.md. */
+@Tag("real-time")
 @MurmurationTest(nodes = 3)
 class BothSidesTest {
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the two lines of {@code docs/reference/performance.md} that make and use an archive of
  * classes.
  */
-@Tag("turn-7")
+@Tag("process")
+@Tag("release")
 class ClassArchiveTest {
 
     private static final Pattern LINE = Pattern.compile("(?m)^java (.*app\\.jsa) -jar app\\.jar$");

@@ -15,9 +15,11 @@ import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The examples of docs/guides/documents.md. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class ConfigPageTest {
 

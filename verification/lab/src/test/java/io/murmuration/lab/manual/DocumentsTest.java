@@ -19,10 +19,12 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Checks of the documents: links, commands, snippets, settings and tables. */
+@Tag("lab")
 class DocumentsTest {
 
     private static final int PROSE_COLUMNS = 100;

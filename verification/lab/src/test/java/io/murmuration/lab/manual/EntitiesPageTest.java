@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The example of {@code docs/guides/entities.md}. */
+@Tag("cluster")
 @MurmurationTest(nodes = 1)
 class EntitiesPageTest {
 

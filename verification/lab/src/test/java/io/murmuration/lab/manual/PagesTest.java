@@ -26,9 +26,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The Java of the pages on elections, workers and testing, run. */
+@Tag("real-time")
 class PagesTest {
 
     private final List<String> told = new ArrayList<>();

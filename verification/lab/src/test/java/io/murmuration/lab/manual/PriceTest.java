@@ -20,12 +20,14 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The costs in docs/start/which-api.md of each API, in log entries. Each entry is a round trip
  * and a sync on a majority.
  */
+@Tag("cluster")
 @MurmurationTest
 class PriceTest {
 

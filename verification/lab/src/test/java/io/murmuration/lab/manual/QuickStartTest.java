@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles and runs the project of {@code docs/start/first-cluster.md}, as it is printed there. */
+@Tag("process")
 class QuickStartTest {
 
     private static final Pattern START =
@@ -77,7 +78,7 @@ class QuickStartTest {
     }
 
     @Test
-    @Tag("faults")
+    @Tag("release")
     void threeNodesCountAndTheJobMovesWhenItsNodeIsKilled() throws Exception {
         List<MatchResult> starts = START.matcher(page).results().toList();
         assertThat(starts).extracting(start -> start.group(1)).containsExactly("alpha", "beta", "gamma");

@@ -62,10 +62,12 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snippets of the README and of pages under docs, run on real nodes. */
+@Tag("real-time")
 class ReadmeTest {
 
     /** Free ports, short timeouts, and no leave at the end of an actor system. */

@@ -9,9 +9,11 @@ import io.murmuration.lab.swim.VirtualNetwork.Conditions;
 import io.murmuration.membership.swim.SwimSettings;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fault script of the simulator's page. */
+@Tag("lab")
 class SimulatorPageTest {
 
     // tag::faults

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted in foundings and handovers is found by the simulator of deployments. */
+@Tag("lab")
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
-@Tag("turn-6")
+@Tag("planted-bugs")
 class DeploymentPlantedBugTest {
 
     private static final long SEEDS = 2_000;

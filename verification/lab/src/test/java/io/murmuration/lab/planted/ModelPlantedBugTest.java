@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** {@code simulate algorithms} finds every bug that is planted in a model. */
+@Tag("lab")
 class ModelPlantedBugTest {
 
     private static final long SEEDS = 10_000;
@@ -19,7 +20,7 @@ class ModelPlantedBugTest {
     private final KnownSeeds known = KnownSeeds.of(sources);
 
     @TestFactory
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     Stream<DynamicTest> theSimulatorFinds() {
         return ModelBugs.all().stream().map(bug -> DynamicTest.dynamicTest(bug.toString(), () -> isFound(bug)));
     }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The simulator of Raft groups finds every planted bug within its first 500 seeds. */
+@Tag("lab")
 class PlantedBugTest {
 
     /** So many seeds are enough for every bug. */
@@ -23,7 +24,7 @@ class PlantedBugTest {
     private final KnownSeeds known = KnownSeeds.of(sources);
 
     @TestFactory
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     Stream<DynamicTest> theSimulatorFinds() {
         return PlantedBugs.all().stream().map(this::isFound);
     }

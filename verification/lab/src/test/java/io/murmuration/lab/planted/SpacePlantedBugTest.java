@@ -10,8 +10,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted in the bounds of disk and heap is found by the simulator of space. */
+@Tag("lab")
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
-@Tag("turn-6")
+@Tag("planted-bugs")
 class SpacePlantedBugTest {
 
     private static final long SEEDS = 2_000;

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Every bug planted above the Raft core is found by the whole-stack simulator. */
+@Tag("lab")
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
-@Tag("turn-6")
+@Tag("planted-bugs")
 class StackPlantedBugTest {
 
     private static final long SEEDS = 2_000;

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
  * Raft groups while all goes wrong that may. More seeds with {@code -Dmurmuration.seeds=20000}, or
  * with {@code murmuration simulate raft}.
  */
-@Tag("slow")
+@Tag("lab")
+@Tag("simulations")
 class RaftSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new RaftSeeds();

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.lab.raft.ScriptedGroup.Setup;
 import io.murmuration.lab.raft.ScriptedGroup.Write;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stage itself: a fault that it does not play would let every scenario hold. */
+@Tag("lab")
 class ScriptedGroupTest {
 
     private static final Duration SOON = Duration.ofSeconds(2);

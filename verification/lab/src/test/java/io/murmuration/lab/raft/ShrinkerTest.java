@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The planted bug: clocks go further apart than leases are told to bear. */
+@Tag("lab")
 class ShrinkerTest {
 
     private static final double TOO_FAR = 1.9;
@@ -26,7 +27,7 @@ class ShrinkerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("simulations")
     void aFailureShrinksToFewFaultsThatFailTheSameWayAndTellsWhy() {
         SeedRun failed = brokenLease().orElseThrow();
 

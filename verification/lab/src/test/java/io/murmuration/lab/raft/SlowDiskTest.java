@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Groups with the product's settings, whose syncs take longer than an election timeout. */
+@Tag("lab")
 class SlowDiskTest {
 
     private static final int SEEDS = Integer.getInteger("murmuration.seeds", 400) / 100;

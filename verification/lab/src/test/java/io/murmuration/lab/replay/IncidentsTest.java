@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Incidents in virtual time, and what a replay of their records says. */
+@Tag("lab")
 @Tag("slow")
 class IncidentsTest {
 
@@ -264,7 +265,7 @@ class IncidentsTest {
     /** 64 MB of records, and a heap of 48 MB. */
     @Test
     @Tag("process")
-    @Tag("turn-4")
+    @Tag("operation")
     void aReplayHasOneFileInMemoryAtATime() throws IOException, InterruptedException {
         RecordFolder records = RecordFolder.written(folder, 64 << 20, new RecordClock(() -> 0, () -> 0));
         for (int i = 0; i < 16; i++) {

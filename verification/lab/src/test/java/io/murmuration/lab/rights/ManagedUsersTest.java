@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Users, roles and tokens over time: through restarts, elections and many of them. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3, config = "murmuration.consensus.raft { snapshot-entries = 50, kept-entries = 10 }")
 @Tag("slow")
 class ManagedUsersTest {

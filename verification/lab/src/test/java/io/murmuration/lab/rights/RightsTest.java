@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What users may do, in a cluster of three nodes. */
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 @Tag("slow")
 class RightsTest {

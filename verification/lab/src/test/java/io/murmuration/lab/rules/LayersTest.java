@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("lab")
 class LayersTest {
 
     private static final String WIRE = "package io.murmuration.membership; public interface WireMessage {}";
@@ -119,7 +120,7 @@ class LayersTest {
                 "java.io.InputStream field;",
                 "java.net.InetAddress field;",
             })
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     void pureCodeThatKnowsTheWorldIsFound(String member) {
         caught(LayerRules.pureCodeKnowsOnlyPureCode(), pure(member));
     }
@@ -143,7 +144,7 @@ class LayersTest {
                 "Object f(java.util.List<String> list) { return list.parallelStream(); }",
                 "Object f() { return java.util.stream.Stream.of(1).collect(java.util.stream.Collectors.toSet()); }",
             })
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     void uncertainPureCodeIsFound(String member) {
         caught(LayerRules.pureCodeIsDeterministic(), pure(member));
     }
@@ -160,7 +161,7 @@ class LayersTest {
                 "void f(byte[] b) { System.arraycopy(b, 0, b, 1, 1); }",
                 "Object f() { return \"a\".getBytes(java.nio.charset.StandardCharsets.UTF_8); }",
             })
-    @Tag("turn-6")
+    @Tag("planted-bugs")
     void pureCodeMayDoThis(String member) {
         JavaClasses planted = Planted.compile(folder, pure(member));
 

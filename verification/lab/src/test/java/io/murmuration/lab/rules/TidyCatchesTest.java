@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each rule finds a planted breach, and accepts the nearest correct text. */
+@Tag("lab")
 class TidyCatchesTest {
 
     private static final String PATH = "gossip/src/main/java/io/murmuration/gossip/Plant.java";

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every scenario, with few runs; all runs of the longest with {@code -DexcludedGroups=none}. */
-@Tag("slow")
+@Tag("lab")
+@Tag("simulations")
 class ScenariosTest {
 
     private static final long SEED = 1;

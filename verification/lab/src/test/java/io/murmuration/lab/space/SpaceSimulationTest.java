@@ -7,12 +7,14 @@ import io.murmuration.lab.simulation.SeedReport;
 import io.murmuration.lab.simulation.SeedRun;
 import io.murmuration.lab.simulation.SeedSimulator;
 import io.murmuration.lab.simulation.Timeline;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Finite disks and heaps under faults. More seeds with {@code -Dmurmuration.seeds=5000}, or
  * with {@code murmuration simulate space}. Each turn of continuous integration has its own.
  */
+@Tag("lab")
 class SpaceSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new SpaceSeeds();

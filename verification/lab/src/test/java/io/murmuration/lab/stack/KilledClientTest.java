@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client is killed before and after each step of each recipe. Nobody is left waiting for it. */
-@Tag("faults")
+@Tag("lab")
+@Tag("simulations")
 class KilledClientTest {
 
     private static final int STEPS = 120;

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
  * The whole stack while all goes wrong that may. More seeds with {@code -Dmurmuration.seeds=5000},
  * or with {@code murmuration simulate stack}. Each turn of continuous integration has its own.
  */
-@Tag("slow")
+@Tag("lab")
+@Tag("simulations")
 class StackSimulationTest {
 
     private static final SeedSimulator SIMULATOR = new StackSeeds();
@@ -56,7 +57,6 @@ class StackSimulationTest {
     }
 
     @Test
-    @Tag("turn-0")
     void theSumsDoNotDependOnTheNumberOfThreads() {
         SeedReport alone = SIMULATOR.run(1, 6, new SeedPool.Limits(1, Long.MAX_VALUE / 2, done -> {}));
         SeedReport three = SIMULATOR.run(1, 6, new SeedPool.Limits(3, Long.MAX_VALUE / 2, done -> {}));

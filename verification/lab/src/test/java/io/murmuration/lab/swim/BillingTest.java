@@ -12,10 +12,12 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test that the README shows: between the tags it says what is shown there, to the letter. */
 // tag::user-test
+@Tag("cluster")
 @MurmurationTest(nodes = 3)
 class BillingTest {
 

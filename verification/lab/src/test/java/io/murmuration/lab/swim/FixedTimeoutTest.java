@@ -3,8 +3,10 @@ package io.murmuration.lab.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class FixedTimeoutTest {
 
     private static final PauseModel LONG_ONES = new PauseModel(Duration.ofSeconds(2), 0.5, 30);

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The survivors find out however many members have died, though most observers died with them. */
-@Tag("faults")
+@Tag("lab")
+@Tag("simulations")
 class MostMembersDieTest {
 
     private static final Duration WITHIN = Duration.ofSeconds(12);

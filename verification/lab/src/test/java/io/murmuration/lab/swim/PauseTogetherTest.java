@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * dead, as long as it sleeps: its silence began with the last probe before the pause, over a second
  * earlier if observers sleep too.
  */
-@Tag("turn-6")
+@Tag("lab")
+@Tag("planted-bugs")
 class PauseTogetherTest {
 
     private static final int NODES = 16;

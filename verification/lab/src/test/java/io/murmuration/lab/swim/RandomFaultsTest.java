@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * cuts, slowness, loss and disorder. Then all that ends, and all must agree. More seeds with {@code
  * -Dmurmuration.seeds=1000}.
  */
+@Tag("lab")
 class RandomFaultsTest {
 
     private static final int SEEDS = Integer.getInteger("murmuration.seeds", 30);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Clusters in which some nodes understand version 1 of the gossip protocol only, and others version
  * 2 as well. No member may be suspected because of that or get a packet that it cannot read.
  */
+@Tag("lab")
 class RollingUpgradeTest {
 
     private static final int NODES = 7;

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.TestReporter;
  * How many rounds of gossip it takes until all know one change of tags, without loss. Thousands of
  * members with {@code -DexcludedGroups=none}.
  */
-@Tag("turn-0")
+@Tag("lab")
+@Tag("simulations")
 class RumourRoundsTest {
 
     private static final double ROUND_MILLIS = 200;

@@ -9,8 +9,10 @@ import io.murmuration.membership.swim.SwimSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class SwimClusterTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
  * What users are promised of a cluster. The property {@code murmuration.nodes} sets how many
  * members it has; the full figures come with {@code -DexcludedGroups=none}.
  */
-@Tag("turn-0")
+@Tag("lab")
+@Tag("simulations")
 class SwimScenarioTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * murmuration.upgrade.rounds} and {@code murmuration.upgrade.seed} set the number of runs and the
  * seed of the clients' work, {@code murmuration.upgrade.from} the milestone, 1 to 4.
  */
-@Tag("upgrade")
+@Tag("process")
+@Tag("upgrades")
 @ExtendWith(WholeMachine.class)
 class UpgradeTest {
 

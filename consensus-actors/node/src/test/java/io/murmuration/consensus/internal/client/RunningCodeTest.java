@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class RunningCodeTest {
 
     private static final Duration UNDISTURBED = Duration.ofSeconds(3);

@@ -8,8 +8,10 @@ import io.murmuration.consensus.worker.LeadershipValidity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class LeaderThreadTest {
 
     /** Akka would end the process if the error got to the actor. */

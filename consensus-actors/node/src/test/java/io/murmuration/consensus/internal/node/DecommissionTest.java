@@ -21,10 +21,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A removed replica leaves a group that still has a majority. */
+@Tag("real-time")
 @Timeout(120)
 class DecommissionTest {
 

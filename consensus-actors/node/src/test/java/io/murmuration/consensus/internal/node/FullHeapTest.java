@@ -16,10 +16,12 @@ import io.murmuration.consensus.raft.HardState;
 import io.murmuration.consensus.raft.Ready.StorageAppend;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node whose heap is full ends, so that it is started again. */
+@Tag("real-time")
 @Timeout(120)
 class FullHeapTest {
 

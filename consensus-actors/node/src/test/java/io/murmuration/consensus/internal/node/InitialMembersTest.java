@@ -7,9 +7,11 @@ import io.murmuration.consensus.TestNode;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("real-time")
 @Timeout(120)
 class InitialMembersTest {
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.CoordinationEvent;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class ListenerQueueTest {
 
     private final List<CoordinationEvent> told = new ArrayList<>();

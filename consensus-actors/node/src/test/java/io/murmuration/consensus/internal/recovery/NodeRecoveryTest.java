@@ -20,8 +20,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class NodeRecoveryTest {
 
     private static final ActorSystem<Void> SYSTEM = ActorSystem.create(Behaviors.empty(), "recovery");

@@ -10,9 +10,11 @@ import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dispatcher of proxies. */
+@Tag("real-time")
 class SenderThreadTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -15,9 +15,11 @@ import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replies of entities that Akka's remoting has dropped. */
+@Tag("real-time")
 class UndeliveredActorTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

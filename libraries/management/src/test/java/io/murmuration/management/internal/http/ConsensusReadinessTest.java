@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader is replica 1 at h:1; this node has replica 2 at h:2. */
+@Tag("real-time")
 class ConsensusReadinessTest {
 
     private final StubNode node = new StubNode();

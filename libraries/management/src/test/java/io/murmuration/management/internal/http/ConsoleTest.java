@@ -55,6 +55,7 @@ import org.openqa.selenium.WebElement;
 import org.openqa.selenium.logging.LogType;
 
 /** The web console of a node with a store. */
+@Tag("real-time")
 @Tag("slow")
 class ConsoleTest extends InBrowser {
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.services.internal.ConsulFigures;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node shows of its port for clients of Consul. */
+@Tag("real-time")
 class ConsulFiguresTest {
 
     @RegisterExtension

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node shows of entities and of the slots of sharded workers. */
+@Tag("real-time")
 class EntityRoutesTest {
 
     @RegisterExtension

@@ -23,7 +23,8 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WebElement;
 
 /** The web console follows nodes that join, fail and do not answer. */
-@Tag("turn-2")
+@Tag("real-time")
+@Tag("operation")
 class LiveConsoleTest extends InBrowser {
 
     @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node shows of topics, caches, shared state, counters and rate limits. */
+@Tag("real-time")
 @Tag("slow")
 class TopicRoutesTest {
 

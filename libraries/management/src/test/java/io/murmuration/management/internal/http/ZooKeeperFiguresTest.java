@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.internal.node.PortFigures;
 import java.io.IOException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What a node shows of its port for clients of ZooKeeper. */
+@Tag("real-time")
 class ZooKeeperFiguresTest {
 
     @RegisterExtension

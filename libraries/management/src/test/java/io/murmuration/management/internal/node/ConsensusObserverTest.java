@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose advertised address for consensus refuses connections, as any does that stops. */
+@Tag("real-time")
 class ConsensusObserverTest {
 
     private static final String SETTINGS = """

@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class ReachabilityTest {
 
     private static final long REPLICA = 7;

@@ -40,6 +40,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
+@Tag("real-time")
 class DnsServerTest {
 
     private final Map<String, List<ServiceInstance>> services = new TreeMap<>();

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -31,6 +32,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
+@Tag("cluster")
 @MurmurationTest(nodes = 1, config = "murmuration.services { dns.bind.port = 0, failover.Web_App = [north, west] }")
 class SiteNamesTest {
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Corner cases, with the results that Consul 1.7.3 has. */
+@Tag("real-time")
 @Tag("slow")
 class AsConsulTest {
 

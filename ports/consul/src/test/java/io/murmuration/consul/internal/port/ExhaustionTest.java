@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The port at the limits of its heap, its checks and its store. */
+@Tag("real-time")
 @Tag("slow")
 class ExhaustionTest {
 

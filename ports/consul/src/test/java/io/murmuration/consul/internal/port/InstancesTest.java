@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registrations, checks and maintenance in a cluster of three. */
+@Tag("real-time")
 @Tag("slow")
 class InstancesTest {
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The routes below {@code kv}. */
+@Tag("real-time")
 @Tag("slow")
 class KvRoutesTest {
 

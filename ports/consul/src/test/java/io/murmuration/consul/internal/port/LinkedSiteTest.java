@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the port's answers to requests for the copy of a linked site. */
+@Tag("real-time")
 @Tag("slow")
 class LinkedSiteTest {
 

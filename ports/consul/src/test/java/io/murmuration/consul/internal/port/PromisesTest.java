@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the port has acknowledged holds through kills, outages and requests at the same time. */
+@Tag("real-time")
 @Tag("slow")
 class PromisesTest {
 

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes without keys. Most passwords are empty, which takes no slow hash. */
+@Tag("real-time")
 @Tag("slow")
 class AuthServiceTest {
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with keys, and real sockets. Authentication is never enabled. */
+@Tag("real-time")
 @Timeout(120)
 class KeyedPortTest {
 

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a sender cannot use up: guesses of a password, and the node's room for senders. */
+@Tag("real-time")
 class LimitsTest {
 
     private final Cluster cluster = Cluster.start(ClusterSettings.of(1));

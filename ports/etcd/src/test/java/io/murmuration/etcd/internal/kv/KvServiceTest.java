@@ -15,8 +15,10 @@ import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class KvServiceTest {
 
     private static final String INVALID = "INVALID_ARGUMENT etcdserver: ";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
+@Tag("real-time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class LeaseServiceTest {

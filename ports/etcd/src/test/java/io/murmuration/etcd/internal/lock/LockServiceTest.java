@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests share a cluster, and each has names and leases of its own. */
+@Tag("real-time")
 class LockServiceTest {
 
     private static final String ELECTION = "v3electionpb.Election/";

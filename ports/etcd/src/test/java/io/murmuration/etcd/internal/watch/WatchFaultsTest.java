@@ -14,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("real-time")
 class WatchFaultsTest {
 
     private static final Map<String, String> HAS_LEADER = Map.of("hasleader", "true");

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Streams create, cancel, stall and ask for progress during writes, with little memory. */
+@Tag("real-time")
 @Tag("slow")
 class WatchRandomTest {
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tests share a cluster, and each has keys of its own. */
+@Tag("real-time")
 @Tag("slow")
 class WatchServiceTest {
 

@@ -16,9 +16,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Valid requests with random damage. More seeds with {@code -Dmurmuration.seeds=10000}. */
+@Tag("cluster")
 class DamagedRequestsTest {
     private static final int[] NUMBERS = {-1, -2, 0, 1, 5, 6, 1 << 20, Integer.MAX_VALUE, Integer.MIN_VALUE};
     private static final List<String> PATHS = List.of(

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The life of a session, again and again, with a fault before another step of its server. */
+@Tag("cluster")
 class EachStepTest {
     private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -53,7 +54,7 @@ class EachStepTest {
         simulation.judge();
     }
 
-    @Tag("turn-3")
+    @Tag("simulations")
     @ParameterizedTest
     @EnumSource
     void theOrdersHoldWithAFaultAtEachStep(Fault fault) {

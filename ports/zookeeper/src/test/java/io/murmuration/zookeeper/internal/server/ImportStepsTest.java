@@ -16,9 +16,11 @@ import io.murmuration.zookeeper.internal.server.TestClient.Stat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The steps of an import, and what clients see of them. */
+@Tag("cluster")
 class ImportStepsTest {
 
     private static final long ZXID = 7L << 32;

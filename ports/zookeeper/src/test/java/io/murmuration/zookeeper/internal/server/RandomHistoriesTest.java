@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Five clients and random faults. More seeds with {@code -Dmurmuration.seeds=1000}. */
+@Tag("cluster")
 class RandomHistoriesTest {
     private static final int CLIENTS = 5;
     private static final int TIMEOUT_MILLIS = 4_000;
@@ -61,7 +62,7 @@ class RandomHistoriesTest {
         assertThat(simulation.servers).anyMatch(each -> each.snapshots > 0);
     }
 
-    @Tag("turn-3")
+    @Tag("simulations")
     @ParameterizedTest
     @MethodSource("seeds")
     void historiesWithRandomFaultsHold(long seed) {

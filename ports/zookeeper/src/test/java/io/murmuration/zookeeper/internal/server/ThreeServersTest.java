@@ -9,9 +9,11 @@ import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions and writes while nodes fail. */
+@Tag("cluster")
 class ThreeServersTest {
 
     private final Cluster cluster = Cluster.start(ClusterSettings.of(3));

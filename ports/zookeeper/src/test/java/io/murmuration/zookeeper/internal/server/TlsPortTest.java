@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with keys, and real sockets. */
-@Tag("turn-2")
+@Tag("real-time")
+@Tag("zookeeper")
 @Timeout(120)
 class TlsPortTest {
 

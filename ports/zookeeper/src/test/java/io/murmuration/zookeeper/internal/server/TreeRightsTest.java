@@ -17,9 +17,11 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What reads and watches of keys show of the tree. Ann has a right to all keys. */
+@Tag("cluster")
 @MurmurationTest(nodes = 1)
 class TreeRightsTest {
 
