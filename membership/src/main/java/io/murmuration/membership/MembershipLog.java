@@ -4,8 +4,7 @@ import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Evidence;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.swim.Effects.Note;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import io.murmuration.security.internal.BoundedMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,7 +21,7 @@ final class MembershipLog {
     private static final int MAX_SEEDS = 8;
 
     private final Logger log;
-    private final Map<Warning, Long> warnings = new LinkedHashMap<>();
+    private final Map<Warning, Long> warnings = BoundedMap.firstInFirstOut(MAX_REMEMBERED);
     private String seeds = "";
 
     private record Warning(Address from, Object about) {}
@@ -159,11 +158,6 @@ final class MembershipLog {
         }
         warnings.remove(warning);
         warnings.put(warning, nowNanos);
-        if (warnings.size() > MAX_REMEMBERED) {
-            Iterator<Warning> eldest = warnings.keySet().iterator();
-            eldest.next();
-            eldest.remove();
-        }
         return true;
     }
 

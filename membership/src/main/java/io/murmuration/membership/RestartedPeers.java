@@ -8,9 +8,9 @@ import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
+import io.murmuration.security.internal.BoundedMap;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -34,7 +34,7 @@ final class RestartedPeers implements MembershipListener {
     private final ActorSystem<?> system;
 
     /** The last process at each address, the oldest first. */
-    private final Map<String, NodeId> processes = new LinkedHashMap<>();
+    private final Map<String, NodeId> processes = BoundedMap.firstInFirstOut(MAX_ADDRESSES);
 
     /** The processes that get further selections. */
     private final Set<NodeId> selected = new HashSet<>();
@@ -66,9 +66,6 @@ final class RestartedPeers implements MembershipListener {
         }
         NodeId before = processes.remove(address);
         processes.put(address, member.id());
-        if (processes.size() > MAX_ADDRESSES) {
-            processes.remove(processes.keySet().iterator().next());
-        }
         if (before != null && !before.equals(member.id())) {
             selected.add(member.id());
             select(address, member.id(), SELECTIONS);

@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import io.murmuration.security.internal.Daemons;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -35,9 +36,7 @@ final class ClassPreloader {
     /** Begins to load, once, if there is a second processor. */
     static void start() {
         if (Runtime.getRuntime().availableProcessors() > 1 && !STARTED.getAndSet(true)) {
-            Thread thread = new Thread(ClassPreloader::run, "murmuration-classes");
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("murmuration-classes", ClassPreloader::run);
         }
     }
 

@@ -12,6 +12,7 @@ import io.murmuration.consensus.internal.topic.TopicStore;
 import io.murmuration.consensus.internal.topic.TopicSubscriber;
 import io.murmuration.consensus.topic.Retention;
 import io.murmuration.consensus.topic.TopicKeys;
+import io.murmuration.security.internal.Daemons;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -311,11 +312,13 @@ public final class DurableTopic {
 
     /** Returns an executor whose thread ends when it is idle. */
     private Executor ownThread() {
-        return new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-            Thread thread = new Thread(work, "murmuration-topic-" + name());
-            thread.setDaemon(true);
-            return thread;
-        });
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Daemons.named("murmuration-topic-" + name()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmuration.security;
 
+import io.murmuration.security.internal.Daemons;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,9 +31,7 @@ final class AesWarmUp {
     /** Begins on a thread of its own, once in a process. Takes some tenths of a second. */
     static void begin() {
         if (BEGUN.compareAndSet(false, true)) {
-            Thread thread = new Thread(AesWarmUp::encryptAndDecrypt, "murmuration-aes");
-            thread.setDaemon(true);
-            thread.start();
+            Daemons.start("murmuration-aes", AesWarmUp::encryptAndDecrypt);
         }
     }
 

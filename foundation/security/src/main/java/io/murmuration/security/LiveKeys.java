@@ -1,5 +1,6 @@
 package io.murmuration.security;
 
+import io.murmuration.security.internal.Daemons;
 import io.murmuration.security.key.Keys;
 import io.murmuration.security.key.Subject;
 import java.nio.file.Path;
@@ -36,11 +37,8 @@ public final class LiveKeys {
     private static final Duration WARN_AGAIN = Duration.ofDays(1);
     private static final Map<Path, LiveKeys> OPEN = new ConcurrentHashMap<>();
 
-    private static final ScheduledExecutorService READER = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "murmuration-keys");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ScheduledExecutorService READER =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("murmuration-keys"));
 
     private final Path where;
     private final AtomicLong failures = new AtomicLong();

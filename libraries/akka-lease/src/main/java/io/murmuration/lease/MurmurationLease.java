@@ -11,11 +11,11 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Lock;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.membership.Surroundings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -174,8 +174,7 @@ public final class MurmurationLease extends Lease {
     }
 
     private LeaseException failed(Throwable failure) {
-        Throwable reason =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable reason = GroupClient.causeOf(failure);
         return new LeaseException("lease '" + settings.leaseName() + "' was not acquired: " + reason.getMessage());
     }
 

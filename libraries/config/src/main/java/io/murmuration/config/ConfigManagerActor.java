@@ -9,11 +9,11 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.pattern.StatusReply;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.internal.client.GroupClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,14 +68,9 @@ final class ConfigManagerActor extends AbstractBehavior<ConfigCommand> {
     }
 
     private <T> Behavior<ConfigCommand> reply(CompletionStage<T> result, ActorRef<StatusReply<T>> replyTo) {
-        result.whenComplete((value, failure) ->
-                replyTo.tell(failure == null ? StatusReply.success(value) : StatusReply.error(causeOf(failure))));
+        result.whenComplete((value, failure) -> replyTo.tell(
+                failure == null ? StatusReply.success(value) : StatusReply.error(GroupClient.causeOf(failure))));
         return this;
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     private Behavior<ConfigCommand> onFollow(ConfigCommand.Follow follow) {

@@ -19,6 +19,7 @@ import io.murmuration.consensus.api.Publication;
 import io.murmuration.consensus.api.Published;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.config.ConfigValidation;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.member.Member;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -245,9 +245,8 @@ public final class ConfigService implements Extension {
     }
 
     private static boolean isStale(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof CoordinationException refused && refused.reason() == Reason.STALE_VERSION;
+        return GroupClient.causeOf(failure) instanceof CoordinationException refused
+                && refused.reason() == Reason.STALE_VERSION;
     }
 
     /** @throws CoordinationException if the publication is malformed */

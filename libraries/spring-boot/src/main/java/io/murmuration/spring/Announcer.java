@@ -1,6 +1,7 @@
 package io.murmuration.spring;
 
 import akka.annotation.InternalApi;
+import io.murmuration.security.internal.Daemons;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -34,8 +35,7 @@ public final class Announcer implements Runnable {
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(1),
                 task -> {
-                    Thread thread = new Thread(task, name);
-                    thread.setDaemon(true);
+                    Thread thread = Daemons.create(name, task);
                     thread.setContextClassLoader(context.getClassLoader());
                     return thread;
                 },

@@ -1,6 +1,7 @@
 package io.murmuration.spring;
 
 import io.murmuration.consensus.Coordination;
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.context.SmartLifecycle;
@@ -53,9 +54,7 @@ final class WorkersLifecycle implements SmartLifecycle {
     public void stop(Runnable callback) {
         running = false;
         if (!ownsNode) {
-            Thread leaving = new Thread(() -> leave(callback), "murmuration-child-stop");
-            leaving.setDaemon(true);
-            leaving.start();
+            Daemons.start("murmuration-child-stop", () -> leave(callback));
             return;
         }
         // A context that is stopped, not closed, has told nobody before.

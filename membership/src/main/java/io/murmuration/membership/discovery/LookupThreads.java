@@ -1,5 +1,6 @@
 package io.murmuration.membership.discovery;
 
+import io.murmuration.security.internal.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,11 +26,12 @@ public final class LookupThreads {
     private static ThreadPoolExecutor pool() {
         AtomicInteger number = new AtomicInteger();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
-                    Thread thread = new Thread(task, "murmuration-lookup-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                THREADS,
+                THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_WAITING),
+                task -> Daemons.create("murmuration-lookup-" + number.incrementAndGet(), task));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

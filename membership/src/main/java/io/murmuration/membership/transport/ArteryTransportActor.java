@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.murmuration.membership.member.Address;
+import io.murmuration.security.internal.BoundedMap;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -36,8 +37,8 @@ final class ArteryTransportActor extends AbstractBehavior<TransportCommand> {
         });
     }
 
-    private final Map<Address, ActorRef<TransportCommand>> peers = new LeastRecentlyUsed<>(MAX_PEERS);
-    private final Map<Peer, DelayedPackets> freshness = new LeastRecentlyUsed<>(MAX_PEERS);
+    private final Map<Address, ActorRef<TransportCommand>> peers = BoundedMap.leastRecentlyUsed(MAX_PEERS);
+    private final Map<Peer, DelayedPackets> freshness = BoundedMap.leastRecentlyUsed(MAX_PEERS);
     private final ActorRefResolver resolver;
     private final Address self;
     private final String system;

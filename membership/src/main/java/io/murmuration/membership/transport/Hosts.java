@@ -2,6 +2,7 @@ package io.murmuration.membership.transport;
 
 import akka.actor.typed.javadsl.ActorContext;
 import io.murmuration.membership.discovery.LookupThreads;
+import io.murmuration.security.internal.BoundedMap;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -34,7 +35,7 @@ final class Hosts {
     /** How long a packet waits for the address of its host. */
     private static final long PACKET_WAIT_NANOS = 60_000_000_000L;
 
-    private final Map<String, Entry> entries = new LeastRecentlyUsed<>(MAX_HOSTS);
+    private final Map<String, Entry> entries = BoundedMap.leastRecentlyUsed(MAX_HOSTS);
     private final ActorContext<Object> context;
     private final LongSupplier nanoClock;
     private @Nullable InetAddress source;

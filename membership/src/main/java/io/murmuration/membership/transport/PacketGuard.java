@@ -5,6 +5,7 @@ import io.murmuration.membership.swim.Packet;
 import io.murmuration.membership.swim.RefuseReason;
 import io.murmuration.membership.swim.SwimMessage;
 import io.murmuration.membership.wire.Decoded;
+import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.security.key.Keys;
 import io.murmuration.security.key.Subject;
 import io.murmuration.security.seal.PacketSeal;
@@ -37,7 +38,7 @@ final class PacketGuard {
     private final LongSupplier nanoClock;
     private final Logger log;
     private final PacketSeal seal;
-    private final Map<Address, Boolean> opensSealed = new LeastRecentlyUsed<>(MAX_PEERS);
+    private final Map<Address, Boolean> opensSealed = BoundedMap.leastRecentlyUsed(MAX_PEERS);
     private Keys keys;
     private Packet.@Nullable Header own;
     private long loggedNanos;

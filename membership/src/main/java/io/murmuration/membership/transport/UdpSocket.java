@@ -1,5 +1,6 @@
 package io.murmuration.membership.transport;
 
+import io.murmuration.security.internal.Daemons;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -58,8 +59,7 @@ final class UdpSocket implements Closeable {
         }
         room = new Semaphore(maxWaiting);
         this.owner = owner;
-        thread = new Thread(this::receive, "murmuration-udp-" + port());
-        thread.setDaemon(true);
+        thread = Daemons.create("murmuration-udp-" + port(), this::receive);
         thread.start();
     }
 

@@ -1,6 +1,6 @@
 package io.murmuration.consensus.transport;
 
-import java.util.LinkedHashMap;
+import io.murmuration.security.internal.BoundedMap;
 import java.util.Map;
 import org.slf4j.Logger;
 
@@ -11,14 +11,7 @@ final class RefusalLog {
     private static final int MAX_REASONS = 64;
 
     private final Logger log;
-    private final Map<String, Long> loggedNanos = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-            return size() > MAX_REASONS;
-        }
-    };
+    private final Map<String, Long> loggedNanos = BoundedMap.firstInFirstOut(MAX_REASONS);
 
     RefusalLog(Logger log) {
         this.log = log;

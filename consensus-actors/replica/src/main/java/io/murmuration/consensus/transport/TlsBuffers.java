@@ -2,6 +2,7 @@ package io.murmuration.consensus.transport;
 
 import akka.annotation.InternalApi;
 import io.murmuration.security.Tls;
+import io.murmuration.security.internal.Daemons;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,12 +32,8 @@ public final class TlsBuffers {
     /** The content of a record for which the reader has not enough room. */
     final ByteBuffer content = ByteBuffer.allocate(RECORD_BYTES);
 
-    private final ThreadPoolExecutor helper =
-            new ThreadPoolExecutor(1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "murmuration-tls");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ThreadPoolExecutor helper = new ThreadPoolExecutor(
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("murmuration-tls"));
 
     public TlsBuffers() {
         Tls.prepare();

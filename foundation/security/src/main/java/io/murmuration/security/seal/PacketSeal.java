@@ -1,10 +1,10 @@
 package io.murmuration.security.seal;
 
+import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.security.key.GossipKey;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -60,14 +60,7 @@ public final class PacketSeal {
     private final String cluster;
     private final RandomGenerator random;
     private final KeyChoice keys;
-    private final Map<Salt, Sender> senders = new LinkedHashMap<>(64, 0.75f, true) {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Salt, Sender> eldest) {
-            return size() > MAX_SENDERS;
-        }
-    };
+    private final Map<Salt, Sender> senders = BoundedMap.leastRecentlyUsed(MAX_SENDERS);
     private final Cipher sealing = newCipher();
     private final Cipher opening = newCipher();
     private final byte[] salt = new byte[SALT_BYTES];

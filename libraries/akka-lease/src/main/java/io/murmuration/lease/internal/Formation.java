@@ -7,6 +7,7 @@ import akka.cluster.UniqueAddress;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Session;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.lease.internal.MemberRecords.Entry;
 import io.murmuration.lease.internal.MemberRecords.Listing;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -355,8 +355,7 @@ final class Formation {
     }
 
     private static String reason(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = GroupClient.causeOf(failure);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 }

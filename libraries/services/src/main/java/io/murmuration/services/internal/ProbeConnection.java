@@ -1,5 +1,6 @@
 package io.murmuration.services.internal;
 
+import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.api.ServiceInstance;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,12 +37,8 @@ final class ProbeConnection {
     private static final long IDLE_SECONDS = 10;
 
     private final Lookup lookup;
-    private final ThreadPoolExecutor threads =
-            new ThreadPoolExecutor(0, LOOKUPS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), work -> {
-                Thread thread = new Thread(work, "check-lookup");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            0, LOOKUPS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), Daemons.named("check-lookup"));
 
     ProbeConnection(Lookup lookup) {
         this.lookup = lookup;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.NodeId;
+import io.murmuration.security.internal.Daemons;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -103,9 +104,7 @@ public final class CrashPorts {
         }
         Selector opened = Selector.open();
         selector = opened;
-        Thread thread = new Thread(() -> run(opened), "murmuration-crash-ports");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("murmuration-crash-ports", () -> run(opened));
         return opened;
     }
 

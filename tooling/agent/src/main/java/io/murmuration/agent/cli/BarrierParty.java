@@ -2,6 +2,7 @@ package io.murmuration.agent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.agent.cli.AwaitedEvent.Event;
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -26,9 +27,7 @@ final class BarrierParty {
     BarrierParty(NodeClient client, String path, String what) {
         this.client = client;
         this.what = what;
-        Thread reader = new Thread(() -> read(path), "barrier");
-        reader.setDaemon(true);
-        reader.start();
+        Daemons.start("barrier", () -> read(path));
     }
 
     private void read(String path) {

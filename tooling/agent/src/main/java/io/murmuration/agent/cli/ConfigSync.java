@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.security.internal.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,9 +104,7 @@ final class ConfigSync extends NodeCommandOptions {
             }
             return written(target, take());
         }
-        Thread reader = new Thread(this::followAlways, "config-sync");
-        reader.setDaemon(true);
-        reader.start();
+        Daemons.start("config-sync", this::followAlways);
         try {
             JsonNode next = take();
             while (true) {

@@ -2,6 +2,7 @@ package io.murmuration.agent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.gossip.topic.Note;
+import io.murmuration.security.internal.Daemons;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,8 +78,7 @@ final class HandlerProgram {
         } catch (IOException unread) {
             // The program has ended, or does not want its input.
         }
-        Thread reader = new Thread(() -> read(process), "handler-output");
-        reader.setDaemon(true);
+        Thread reader = Daemons.create("handler-output", () -> read(process));
         reader.start();
         if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             return "the program was killed after " + TimeSpan.show(timeout.toMillis());

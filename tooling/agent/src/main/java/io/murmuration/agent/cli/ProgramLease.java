@@ -1,6 +1,7 @@
 package io.murmuration.agent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.security.internal.Daemons;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -40,11 +41,7 @@ final class ProgramLease implements AutoCloseable {
     private final String id;
     private final Requests requests;
     private final long ttlNanos;
-    private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2, work -> {
-        Thread thread = new Thread(work, "lease");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2, Daemons.named("lease"));
     private volatile @Nullable Process running;
     private volatile boolean lost;
     private boolean closed;
@@ -264,17 +261,13 @@ final class ProgramLease implements AutoCloseable {
 
     /** Writes the standard input of a program, which may end before it has read everything. */
     private static void feed(Process process, byte[] input) {
-        Thread writer = new Thread(
-                () -> {
-                    try (OutputStream in = process.getOutputStream()) {
-                        in.write(input);
-                    } catch (IOException unread) {
-                        // The program does not want the rest.
-                    }
-                },
-                "program-input");
-        writer.setDaemon(true);
-        writer.start();
+        Daemons.start("program-input", () -> {
+            try (OutputStream in = process.getOutputStream()) {
+                in.write(input);
+            } catch (IOException unread) {
+                // The program does not want the rest.
+            }
+        });
     }
 
     /** Restores the user's locale, which the launcher may have changed for this process. */

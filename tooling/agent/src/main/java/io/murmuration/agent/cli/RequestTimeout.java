@@ -1,5 +1,6 @@
 package io.murmuration.agent.cli;
 
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,17 +38,13 @@ final class RequestTimeout {
             return work.get();
         }
         CompletableFuture<T> done = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        done.complete(work.get());
-                    } catch (RuntimeException failure) {
-                        done.completeExceptionally(failure);
-                    }
-                },
-                "answer");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("answer", () -> {
+            try {
+                done.complete(work.get());
+            } catch (RuntimeException failure) {
+                done.completeExceptionally(failure);
+            }
+        });
         try {
             return done.get(most.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

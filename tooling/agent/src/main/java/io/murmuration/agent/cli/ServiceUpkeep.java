@@ -1,6 +1,7 @@
 package io.murmuration.agent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
@@ -68,11 +69,7 @@ final class ServiceUpkeep implements AutoCloseable {
     private final Duration ttl;
     private final Listener listener;
     private final Probes probes = new Probes(Collections.emptyMap(), Runnable::run);
-    private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2, work -> {
-        Thread thread = new Thread(work, "service");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2, Daemons.named("service"));
     private List<Check> checks = List.of();
     private HealthTracker tracker = new HealthTracker(List.of(), DAMPING, 0);
     private NodeClient client;

@@ -3,6 +3,7 @@ package io.murmuration.agent.demo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.murmuration.security.internal.Daemons;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -43,8 +44,7 @@ final class ChatProcess {
         this.run = run;
         this.process = process;
         this.typed = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);
-        this.reader = new Thread(() -> read(timeline), "reader-" + name + "-" + run);
-        reader.setDaemon(true);
+        this.reader = Daemons.create("reader-" + name + "-" + run, () -> read(timeline));
     }
 
     /**

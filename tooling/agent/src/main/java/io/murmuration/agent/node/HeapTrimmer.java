@@ -1,6 +1,7 @@
 package io.murmuration.agent.node;
 
 import io.murmuration.consensus.Coordination;
+import io.murmuration.security.internal.Daemons;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.concurrent.CompletionStage;
@@ -27,11 +28,8 @@ final class HeapTrimmer {
     private static final int STATE_SECONDS = 10;
     private static final int GROWTH_MILLIS = 200;
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = new Thread(task, "murmuration-heap");
-        made.setDaemon(true);
-        return made;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("murmuration-heap"));
 
     private long largestStateBytes;
 

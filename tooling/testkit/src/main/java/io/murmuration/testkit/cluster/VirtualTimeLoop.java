@@ -1,6 +1,7 @@
 package io.murmuration.testkit.cluster;
 
 import akka.actor.Cancellable;
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -45,7 +46,7 @@ final class VirtualTimeLoop {
     private final ArrayDeque<Task> queue = new ArrayDeque<>();
     private final TreeSet<Alarm> alarms = new TreeSet<>(
             Comparator.<Alarm>comparingLong(each -> each.dueNanos).thenComparingLong(each -> each.serial));
-    private final Thread thread = new Thread(this::loop, "murmuration-test-cluster");
+    private final Thread thread = Daemons.create("murmuration-test-cluster", this::loop);
     private volatile long nowNanos = BEGIN_NANOS;
     private long untilNanos;
     private @Nullable BooleanSupplier goal;
@@ -144,7 +145,6 @@ final class VirtualTimeLoop {
     }
 
     VirtualTimeLoop() {
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.client;
 
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -153,10 +154,7 @@ public final class RunningCode {
 
     private static CompletionStage<Void> onThread(Supplier<? extends CompletionStage<Void>> end) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        Thread thread =
-                new Thread(() -> end.get().whenComplete((done, failure) -> ended.complete(null)), "murmuration-stop");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("murmuration-stop", () -> end.get().whenComplete((done, failure) -> ended.complete(null)));
         return ended;
     }
 

@@ -49,10 +49,10 @@ import io.murmuration.consensus.api.ConfigEvent;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.QueueItem;
 import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.lock.LockOwner;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -131,13 +131,8 @@ public final class ManagerActor extends AbstractBehavior<CoordinationCommand> {
 
     /** Replies with the result when it is complete. */
     static <T> void reply(CompletionStage<T> result, ActorRef<StatusReply<T>> replyTo) {
-        result.whenComplete((value, failure) ->
-                replyTo.tell(failure == null ? StatusReply.success(value) : StatusReply.error(causeOf(failure))));
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
+        result.whenComplete((value, failure) -> replyTo.tell(
+                failure == null ? StatusReply.success(value) : StatusReply.error(GroupClient.causeOf(failure))));
     }
 
     private Behavior<CoordinationCommand> onAsk(Ask<?> ask) {

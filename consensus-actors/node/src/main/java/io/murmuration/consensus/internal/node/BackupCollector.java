@@ -6,6 +6,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -111,8 +111,7 @@ public final class BackupCollector {
     }
 
     private static Throwable refusal(Throwable failure) {
-        Throwable inner = failure instanceof CompletionException ? failure.getCause() : failure;
-        Throwable cause = inner == null ? failure : inner;
+        Throwable cause = GroupClient.causeOf(failure);
         return cause instanceof CoordinationException
                 ? cause
                 : CoordinationException.refused(Reason.UNAVAILABLE, String.valueOf(cause.getMessage()));

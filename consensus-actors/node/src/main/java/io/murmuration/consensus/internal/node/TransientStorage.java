@@ -11,6 +11,7 @@ import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.security.internal.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -65,9 +66,7 @@ final class TransientStorage {
             return;
         }
         FutureTask<Boolean> isOver = new FutureTask<>(() -> folder.isOver(former.clusterId()));
-        Thread reader = new Thread(isOver, "murmuration-backup-folder");
-        reader.setDaemon(true);
-        reader.start();
+        Daemons.start("murmuration-backup-folder", isOver);
         String why;
         try {
             if (await(isOver, patience)) {

@@ -5,6 +5,7 @@ import io.murmuration.consensus.QueueTask;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.queue.QueueCommand.Claim;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +49,7 @@ public final class QueueThreads {
         this.task = task;
         this.code = code;
         for (int i = 1; i <= count; i++) {
-            Thread thread = new Thread(this::run, "murmuration-queue-" + queue + "-" + i);
-            thread.setDaemon(true);
-            threads.add(thread);
+            threads.add(Daemons.create("murmuration-queue-" + queue + "-" + i, this::run));
         }
     }
 

@@ -8,11 +8,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.client.GroupClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.concurrent.CompletionException;
 
 /** A complete HTTP response. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -57,7 +57,7 @@ record Answer(int status, String contentType, byte[] body) implements Reply {
 
     /** Returns the failure of a request whose response has begun. */
     static ObjectNode failure(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = GroupClient.causeOf(failure);
         return cause instanceof CoordinationException known
                 ? failure(known, "")
                 : JsonNodeFactory.instance.objectNode().put("error", String.valueOf(cause));

@@ -25,6 +25,7 @@ import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.consensus.rights.RightsKeys;
@@ -38,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -144,8 +144,8 @@ public class ClusterStore {
     }
 
     private static boolean isDenied(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof CoordinationException refusal && refusal.reason() == Reason.PERMISSION_DENIED;
+        return GroupClient.causeOf(failure) instanceof CoordinationException refusal
+                && refusal.reason() == Reason.PERMISSION_DENIED;
     }
 
     /**

@@ -7,8 +7,8 @@ import io.murmuration.management.internal.http.ClientCheck.UnknownException;
 import io.murmuration.security.AuditLog;
 import io.murmuration.security.Passwords;
 import io.murmuration.security.Token;
+import io.murmuration.security.internal.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +48,8 @@ final class Logins {
     private final ManagedNode node;
     private final LongSupplier clock;
     private final Semaphore checking = new Semaphore(MAX_AT_ONCE);
-    private final Map<String, Failures> failures = new Latest<>();
-    private final Map<String, Known> tokens = new Latest<>();
+    private final Map<String, Failures> failures = BoundedMap.firstInFirstOut(MAX_KNOWN);
+    private final Map<String, Known> tokens = BoundedMap.firstInFirstOut(MAX_KNOWN);
     private volatile Predicate<String> revoked = user -> false;
 
     Logins(ManagedNode node, LongSupplier clock) {
@@ -60,17 +60,6 @@ final class Logins {
     /** Sets which users cannot log in. */
     void refuse(Predicate<String> users) {
         revoked = users;
-    }
-
-    /** Forgets the eldest entry when there are too many. */
-    private static final class Latest<V> extends LinkedHashMap<String, V> {
-
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-            return size() > MAX_KNOWN;
-        }
     }
 
     private ClusterStore store() {

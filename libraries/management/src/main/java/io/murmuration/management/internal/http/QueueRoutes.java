@@ -13,6 +13,7 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.QueueCounts;
 import io.murmuration.consensus.api.QueueItem;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.queue.ItemState;
 import io.murmuration.consensus.queue.QueueKey;
 import io.murmuration.consensus.queue.QueueValidation;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -211,8 +211,8 @@ final class QueueRoutes {
     }
 
     private static boolean isNotHolder(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof CoordinationException known && known.reason() == Reason.NOT_HOLDER;
+        return GroupClient.causeOf(failure) instanceof CoordinationException known
+                && known.reason() == Reason.NOT_HOLDER;
     }
 
     /** Makes one dead item ready again, or all of them. */

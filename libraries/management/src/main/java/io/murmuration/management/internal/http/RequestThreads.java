@@ -1,6 +1,7 @@
 package io.murmuration.management.internal.http;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.murmuration.security.internal.Daemons;
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -114,16 +115,10 @@ final class RequestThreads implements Executor, AutoCloseable {
                 30,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                task -> daemon(task, "management-" + numbers.incrementAndGet()));
-        looking = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "management-clock"));
+                task -> Daemons.create("management-" + numbers.incrementAndGet(), task));
+        looking = Executors.newSingleThreadScheduledExecutor(Daemons.named("management-clock"));
         ScheduledFuture<?> unused =
                 looking.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Runs what reads and answers a request. */

@@ -1,8 +1,8 @@
 package io.murmuration.management.internal.http;
 
 import io.murmuration.consensus.DurableTopic;
+import io.murmuration.security.internal.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,7 +25,7 @@ public final class StuckSubscribers {
      */
     private record Seen(long position, long atNanos, boolean hasWorked, boolean lags, long lookedNanos) {}
 
-    private final Map<List<String>, Seen> waiting = new LinkedHashMap<>();
+    private final Map<List<String>, Seen> waiting = BoundedMap.firstInFirstOut(MOST);
 
     /** Returns why a subscriber is stuck; empty if it is not. */
     public synchronized String why(DurableTopic.Report topic, DurableTopic.SubscriberReport subscriber, long nowNanos) {
@@ -37,9 +37,6 @@ public final class StuckSubscribers {
                 ? new Seen(before.position(), before.atNanos(), before.hasWorked(), true, nowNanos)
                 : new Seen(subscriber.position(), nowNanos, isRecent || !lags, lags, nowNanos);
         waiting.put(key, seen);
-        if (waiting.size() > MOST) {
-            waiting.remove(waiting.keySet().iterator().next());
-        }
         if (subscriber.failures() > 1) {
             return "its listener has failed " + subscriber.failures() + " times, last: " + subscriber.problem();
         } else if (!subscriber.problem().isEmpty()) {

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.job.JobHistory;
+import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.catalog.SiteState;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,11 +74,7 @@ final class StuckWork {
     /** Returns the troubles; those of the last look if a new one takes long. */
     synchronized List<Trouble> of(ClusterStore store) {
         if (look.isDone() && System.nanoTime() - nextNanos >= 0) {
-            look = CompletableFuture.runAsync(() -> look(store), work -> {
-                Thread thread = new Thread(work, "console");
-                thread.setDaemon(true);
-                thread.start();
-            });
+            look = CompletableFuture.runAsync(() -> look(store), work -> Daemons.start("console", work));
             look.thenApply(done -> true)
                     .completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .join();

@@ -8,6 +8,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.management.internal.http.ClusterStore;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -32,11 +33,8 @@ final class ConsensusObserver implements AutoCloseable {
     private final Membership membership;
     private final ClusterStore store;
     private final UserStores users;
-    private final ScheduledExecutorService checker = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread thread = new Thread(work, "reachability");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService checker =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("reachability"));
     private volatile @Nullable Future<?> checks;
     private volatile String waiting = "the search for a cluster has not started yet";
 

@@ -1,5 +1,6 @@
 package io.murmuration.services.internal.dns;
 
+import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.internal.CatalogCopy;
 import io.murmuration.services.internal.FailoverCopy;
@@ -43,11 +44,12 @@ final class CatalogSource implements DnsAnswers.Source {
         this.clock = clock;
         own.forEach(service -> starting.add(service.toLowerCase(Locale.ROOT)));
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                LOOKUPS, LOOKUPS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(HostAddresses.MOST), work -> {
-                    Thread thread = new Thread(work, "dns-lookup");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                LOOKUPS,
+                LOOKUPS,
+                10,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(HostAddresses.MOST),
+                Daemons.named("dns-lookup"));
         threads.allowCoreThreadTimeOut(true);
         hosts = new HostAddresses(InetAddress::getAllByName, threads, clock);
     }

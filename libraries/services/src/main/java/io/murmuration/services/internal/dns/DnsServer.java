@@ -1,5 +1,6 @@
 package io.murmuration.services.internal.dns;
 
+import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.internal.FailoverCopy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -81,8 +82,8 @@ public final class DnsServer implements AutoCloseable {
                         new DatagramSocket(new InetSocketAddress(address.getAddress(), connections.getLocalPort()));
                 DnsAnswers answers = new DnsAnswers(source, datagrams.getLocalAddress(), ttlSeconds);
                 DnsServer server = new DnsServer(answers, datagrams, connections, most);
-                server.run("dns-udp", server::receive);
-                server.run("dns-tcp", server::accept);
+                Daemons.start("dns-udp", server::receive);
+                Daemons.start("dns-tcp", server::accept);
                 return server;
             } catch (IOException e) {
                 connections.close();
@@ -93,12 +94,6 @@ public final class DnsServer implements AutoCloseable {
             }
         }
         throw last;
-    }
-
-    private void run(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** Returns the address for UDP and TCP. */
@@ -148,7 +143,7 @@ public final class DnsServer implements AutoCloseable {
                 Socket client = connections.accept();
                 if (open.tryAcquire() || (closeSilent() && open.tryAcquire(IDLE_MILLIS, TimeUnit.MILLISECONDS))) {
                     clients.put(client, System.nanoTime());
-                    run("dns-connection", () -> serve(client));
+                    Daemons.start("dns-connection", () -> serve(client));
                 } else {
                     client.close();
                 }

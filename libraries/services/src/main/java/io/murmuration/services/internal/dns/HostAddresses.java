@@ -1,8 +1,8 @@
 package io.murmuration.services.internal.dns;
 
+import io.murmuration.security.internal.BoundedMap;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,12 +51,7 @@ final class HostAddresses {
     private final Lookup lookup;
     private final Executor threads;
     private final LongSupplier clock;
-    private final Map<String, Host> hosts = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Host> eldest) {
-            return size() > MOST;
-        }
-    };
+    private final Map<String, Host> hosts = BoundedMap.leastRecentlyUsed(MOST);
 
     /** @param threads run the lookups; they may refuse one, which is tried again later */
     HostAddresses(Lookup lookup, Executor threads, LongSupplier clock) {

@@ -7,7 +7,7 @@ import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
-import java.util.LinkedHashMap;
+import io.murmuration.security.internal.BoundedMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ final class Queries {
     private final Kv kv;
     private final PortThread thread;
     private final Reads reads;
-    private final Map<Selection, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Selection, Seen> seen = BoundedMap.leastRecentlyUsed(REMEMBERED);
     private int waiting;
 
     Queries(Kv kv, PortThread thread, Reads reads) {
@@ -102,9 +102,6 @@ final class Queries {
         long index = Math.max(least, before != null && isSame ? before.index : Math.max(1, found.revision));
         if (before == null || found.revision >= before.index || isSame) {
             seen.put(found.selection, new Seen(newest, found.entries.size(), index));
-        }
-        if (seen.size() > REMEMBERED) {
-            seen.remove(seen.keySet().iterator().next());
         }
         return index;
     }

@@ -11,6 +11,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.rights.AccountChange;
 import io.murmuration.consensus.rights.AccountChange.Kind;
 import io.murmuration.consensus.rights.AccountChange.Refusal;
@@ -43,7 +44,6 @@ import io.murmuration.security.AuditLog;
 import io.murmuration.security.Token;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -154,7 +154,7 @@ public final class AuthService {
     }
 
     private static EtcdException refusal(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = GroupClient.causeOf(failure);
         Refusal refusal = cause instanceof CoordinationException refused ? Refusal.of(refused) : null;
         return refusal == null ? EtcdException.of(failure) : refused(refusal);
     }

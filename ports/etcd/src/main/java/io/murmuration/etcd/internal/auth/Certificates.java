@@ -4,6 +4,7 @@ import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
+import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.security.key.Subject;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -25,7 +26,7 @@ final class Certificates {
             LiveKeys.Version by, long atMillis, @Nullable Subject subject, String refusal) {}
 
     private final LiveKeys keys;
-    private final Map<List<X509Certificate>, Checked> checked = new LruMap<>(MOST);
+    private final Map<List<X509Certificate>, Checked> checked = BoundedMap.leastRecentlyUsed(MOST);
 
     Certificates(LiveKeys keys) {
         this.keys = keys;

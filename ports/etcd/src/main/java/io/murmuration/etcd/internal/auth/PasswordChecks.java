@@ -5,6 +5,7 @@ import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.security.Passwords;
 import io.murmuration.security.Token;
+import io.murmuration.security.internal.BoundedMap;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -45,8 +46,8 @@ final class PasswordChecks {
     private CompletionStage<?> last = CompletableFuture.completedFuture(null);
 
     // These belong to the work in progress.
-    private final Map<String, String> quickHashes = new LruMap<>(MAX_KNOWN);
-    private final Map<String, Failures> failures = new LruMap<>(10 * MAX_KNOWN);
+    private final Map<String, String> quickHashes = BoundedMap.leastRecentlyUsed(MAX_KNOWN);
+    private final Map<String, Failures> failures = BoundedMap.leastRecentlyUsed(10 * MAX_KNOWN);
 
     /** @param hasKeys whether wrong passwords make their user wait, as at the HTTP endpoint */
     PasswordChecks(Executor blocking, LongSupplier clock, boolean hasKeys) {

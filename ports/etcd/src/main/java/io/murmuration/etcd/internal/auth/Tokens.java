@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.rights.Login;
 import io.murmuration.consensus.rights.RightsKeys;
 import io.murmuration.security.Token;
+import io.murmuration.security.internal.BoundedMap;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class Tokens {
 
     private final UserAdmin users;
     private final LongSupplier clock;
-    private final Map<String, Known> known = new LruMap<>(MOST);
+    private final Map<String, Known> known = BoundedMap.leastRecentlyUsed(MOST);
 
     /** @param users with the rights of this node */
     Tokens(UserAdmin users, LongSupplier clock) {

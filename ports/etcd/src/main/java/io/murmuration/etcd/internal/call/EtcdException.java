@@ -3,8 +3,8 @@ package io.murmuration.etcd.internal.call;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.rights.EtcdCallers;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +57,7 @@ public final class EtcdException extends RuntimeException {
 
     /** Returns what the client is told of any failure. One that nobody expects is also logged. */
     public static EtcdException of(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = GroupClient.causeOf(failure);
         if (cause instanceof EtcdException known) {
             return known;
         } else if (cause instanceof CoordinationException refused) {

@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.store.EtcdStep;
 import io.murmuration.consensus.store.EtcdStepResult;
 import io.murmuration.etcd.internal.call.Code;
@@ -22,7 +23,6 @@ import io.murmuration.etcd.internal.proto.PutRequest;
 import io.murmuration.etcd.internal.proto.PutResponse;
 import io.murmuration.etcd.internal.proto.RangeRequest;
 import io.murmuration.etcd.internal.proto.TxnRequest;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -222,18 +222,14 @@ public final class KvService {
         Reason reason = reasonOf(failure);
         if (reason == Reason.TOO_LARGE) {
             return new EtcdException(
-                    Code.INVALID_ARGUMENT, "murmuration: " + causeOf(failure).getMessage());
+                    Code.INVALID_ARGUMENT,
+                    "murmuration: " + GroupClient.causeOf(failure).getMessage());
         }
         return reason == Reason.STALE_VERSION ? Requests.keyNotFound() : EtcdException.of(failure);
     }
 
     /** Returns why the store has refused a request; null for other failures. */
     static @Nullable Reason reasonOf(Throwable failure) {
-        return causeOf(failure) instanceof CoordinationException refused ? refused.reason() : null;
-    }
-
-    private static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
+        return GroupClient.causeOf(failure) instanceof CoordinationException refused ? refused.reason() : null;
     }
 }

@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
@@ -16,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -119,8 +119,7 @@ public final class LeaderCheck {
     }
 
     private static boolean isLeaderless(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof CoordinationException refused
+        return GroupClient.causeOf(failure) instanceof CoordinationException refused
                 && (refused.reason() == Reason.NO_QUORUM || refused.reason() == Reason.DEADLINE);
     }
 
