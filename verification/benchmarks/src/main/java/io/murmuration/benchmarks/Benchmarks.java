@@ -14,7 +14,6 @@ import picocli.CommandLine.Spec;
             CoreCommand.class,
             LogCommand.class,
             StoreCommand.class,
-            RollingCommand.class,
             EtcdCommand.class,
             KubernetesCommand.class,
             ZooKeeperCommand.class,
@@ -22,18 +21,10 @@ import picocli.CommandLine.Spec;
             LocksCommand.class,
             RecipeCommand.Queue.class,
             RecipeCommand.Counter.class,
-            LimitCommand.class,
-            SingletonCommand.class,
             EntitiesCommand.class,
-            ConfigWatchersCommand.class,
-            MemoryCommand.class,
             LargeCommand.class,
-            SizeCommand.class,
             EmbeddingCommand.class,
-            GossipCommand.class,
-            MembershipCommand.class,
-            CommandsCommand.class,
-            RecordingCommand.class
+            MembershipCommand.class
         },
         footer = {"", "Exit code 1 if a figure misses its limit, 2 if the command was not understood."},
         mixinStandardHelpOptions = true)

@@ -27,7 +27,7 @@ class BenchmarksTest {
     void helpListsWhatCanBeMeasured() {
         assertThat(run("--help")).isZero();
         assertThat(out.toString())
-                .contains("core", "log", "store", "locks", "singleton", "memory", "embedding", "Exit code 1");
+                .contains("core", "log", "store", "locks", "embedding", "Exit code 1");
     }
 
     @Test
@@ -111,35 +111,6 @@ class BenchmarksTest {
         assertThat(run("locks", "--waiters", "4097")).isEqualTo(2);
         assertThat(run("locks", "--peers", "etcd")).isEqualTo(2);
         assertThat(err.toString()).contains("--rounds", "--seconds", "--warmup", "10, 0", "4097", "etcd");
-    }
-
-    @Test
-    void settingsOfTheSingletonBenchmarkAreCheckedBeforeTheStart() {
-        assertThat(run("singleton", "--rounds", "0")).isEqualTo(2);
-        assertThat(run("singleton", "--ttl", "100")).isEqualTo(2);
-        assertThat(err.toString()).contains("--rounds", "--ttl", "100");
-    }
-
-    @Test
-    void settingsOfTheMemoryBenchmarkAreCheckedBeforeTheStart() {
-        assertThat(run("memory", "--minutes", "0")).isEqualTo(2);
-        assertThat(run("memory", "--nodes", "1,10")).isEqualTo(2);
-        assertThat(run("memory", "--values", "1048577")).isEqualTo(2);
-        assertThat(err.toString()).contains("--minutes", "--nodes", "[1, 10]", "--values", "1048577");
-    }
-
-    @Test
-    void settingsOfTheRecordingBenchmarkAreCheckedBeforeTheStart() {
-        assertThat(run("recording", "--rounds", "0")).isEqualTo(2);
-        assertThat(run("recording", "--warmup", "-1")).isEqualTo(2);
-        assertThat(err.toString()).contains("--rounds", "--warmup", "0, 12, 15", "10, 12, -1");
-    }
-
-    @Test
-    void settingsOfTheBenchmarksOfGossipAndCommandsAreCheckedBeforeTheStart() {
-        assertThat(run("gossip", "--nodes", "601")).isEqualTo(2);
-        assertThat(run("commands", "--rounds", "0")).isEqualTo(2);
-        assertThat(err.toString()).contains("--nodes", "601", "--rounds");
     }
 
     @Test

@@ -19,9 +19,9 @@ public record Home(Path benchmarks) {
 
     private static final String SET_BY_RUN = "murmuration.benchmarks";
 
-    /** Libraries of the benchmarks themselves, and of the documents that one of them publishes. */
+    /** Libraries of the benchmarks themselves. */
     private static final Pattern NOT_IN_SERVICES =
-            Pattern.compile("(bc(pkix|prov|util)|jmh|jopt|commons-math3|picocli|murmuration-config|json-schema|itu)-");
+            Pattern.compile("(bc(pkix|prov|util)|jmh|jopt|commons-math3|picocli)-");
 
     /**
      * Returns the folders that the start script has set.

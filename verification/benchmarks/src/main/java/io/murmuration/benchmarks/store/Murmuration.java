@@ -17,38 +17,31 @@ import org.jspecify.annotations.Nullable;
  * Nodes of this project, started by its launcher with their defaults.
  *
  * @param authority makes the keys of all nodes; null if nothing is encrypted
- * @param settings further settings of the nodes
  * @param isPlain whether they run in a JVM with the options of the peers, not by the launcher
  */
-record Murmuration(Home home, String load, @Nullable Authority authority, String settings, boolean isPlain)
-        implements Contender {
+record Murmuration(Home home, String load, @Nullable Authority authority, boolean isPlain) implements Contender {
 
     private static final String CLUSTER = "bench";
     private static final int GOSSIP = 1;
     private static final String LOADS = "io.murmuration.benchmarks.coordination.";
 
     Murmuration(Home home) {
-        this(home, "CoordinationLoad", null, "", false);
+        this(home, "CoordinationLoad", null, false);
     }
 
     /** Returns the same nodes with keys. */
     Murmuration withKeys() {
-        return new Murmuration(home, load, Authority.create(CLUSTER, Instant.now()), settings, isPlain);
-    }
-
-    /** Returns the same nodes, which do not record what their protocols take in. */
-    Murmuration withoutRecords() {
-        return new Murmuration(home, load, authority, "murmuration.record.enabled = off\n", isPlain);
+        return new Murmuration(home, load, Authority.create(CLUSTER, Instant.now()), isPlain);
     }
 
     /** Returns the same nodes, started without the launcher. */
     Murmuration inPlainJvm() {
-        return new Murmuration(home, load, authority, settings, true);
+        return new Murmuration(home, load, authority, true);
     }
 
     @Override
     public Contender with(String recipe) {
-        return new Murmuration(home, "Coordination" + recipe, authority, settings, isPlain);
+        return new Murmuration(home, "Coordination" + recipe, authority, isPlain);
     }
 
     @Override
@@ -102,10 +95,6 @@ record Murmuration(Home home, String load, @Nullable Authority authority, String
         }
         if (authority != null) {
             command.addAll(List.of("--keys", keys(site, "n" + (server + 1)).toString()));
-        }
-        if (!settings.isEmpty()) {
-            Path file = Files.createDirectories(site.folder(server)).resolve("node.conf");
-            command.addAll(List.of("--config", Files.writeString(file, settings).toString()));
         }
         return command;
     }
