@@ -34,9 +34,10 @@
     <dependency>
       <groupId>io.murmuration</groupId><artifactId>murmuration-benchmarks</artifactId><version>${project.version}</version>
       <scope>provided</scope>
-      <!-- The load loop needs the JDK only. -->
+      <!-- The load loop needs only the JDK and HdrHistogram. -->
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>runtime</scope></dependency>
   </dependencies>
 

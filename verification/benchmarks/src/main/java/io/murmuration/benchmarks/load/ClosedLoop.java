@@ -10,6 +10,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,11 +67,11 @@ final class ClosedLoop {
             System.err.println("operations failed, " + stretch.failed.sum() + " of them; the first: " + first);
         }
         return new Window(
-                stretch.latencies.count(),
+                stretch.latencies.getTotalCount(),
                 stretch.failed.sum() + never,
                 nanos,
-                stretch.latencies.quantile(0.5),
-                stretch.latencies.quantile(0.99));
+                stretch.latencies.getValueAtPercentile(50),
+                stretch.latencies.getValueAtPercentile(99));
     }
 
     private static final class Stretch {
@@ -77,7 +79,7 @@ final class ClosedLoop {
         final boolean writes;
         final long endNanos;
         final CountDownLatch ended;
-        final Latencies latencies = new Latencies();
+        final Histogram latencies = new AtomicHistogram(Long.MAX_VALUE, Window.DIGITS);
         final LongAdder failed = new LongAdder();
         final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
 
@@ -159,7 +161,7 @@ final class ClosedLoop {
             long now = System.nanoTime();
             if (failure == null) {
                 if (!stretch.isOver(now)) {
-                    stretch.latencies.record(now - begun);
+                    stretch.latencies.recordValue(now - begun);
                 }
                 return true;
             }

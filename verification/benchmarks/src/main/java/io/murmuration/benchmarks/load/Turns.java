@@ -3,6 +3,7 @@ package io.murmuration.benchmarks.load;
 import java.util.BitSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public final class Turns {
     private final BitSet hadIt = new BitSet();
     private final CountDownLatch settled = new CountDownLatch(1);
     private final CountDownLatch left;
-    private final Latencies free = new Latencies();
+    private final Histogram free = new Histogram(Window.DIGITS);
     private boolean counting;
     private volatile boolean over;
     private boolean held;
@@ -64,7 +65,7 @@ public final class Turns {
         if (counting && now - start < windowNanos) {
             handOvers++;
             tokenAtEnd = token;
-            free.record(now - freeSince);
+            free.recordValue(now - freeSince);
         } else if (!counting && hadIt.cardinality() == waiters && now - begun >= settleNanos) {
             counting = true;
             start = now;
@@ -139,7 +140,7 @@ public final class Turns {
         if (handOvers == 0) {
             throw new IllegalStateException("nobody got the lock in the time that counts");
         }
-        Window window = new Window(handOvers, failures, windowNanos, free.quantile(0.5), free.quantile(0.99));
+        Window window = new Window(handOvers, failures, windowNanos, free.getValueAtPercentile(50), free.getValueAtPercentile(99));
         return new Contended(window, tokenAtEnd - tokenAtStart);
     }
 }

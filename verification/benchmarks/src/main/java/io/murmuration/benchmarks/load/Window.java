@@ -14,6 +14,9 @@ import java.util.Scanner;
  */
 public record Window(long completed, long failed, long nanos, long p50Nanos, long p99Nanos) {
 
+    /** The significant digits of durations: a percentile is at most 1 % too high. */
+    static final int DIGITS = 2;
+
     private static final String WORD = "window";
 
     /** Returns the operations completed per second. */

@@ -7,8 +7,8 @@
  * libraries, to measure what that costs. {@link io.murmuration.benchmarks.load.MemberHost} runs
  * members of a cluster, and reports what they learn.
  *
- * <p>This package needs only the JDK, because it runs in one process with a peer's client and must
- * not add to its class path.
+ * <p>This package needs only the JDK and HdrHistogram, which has no dependencies. It runs in one
+ * process with a peer's client, and must not change the libraries of that client.
  *
  * <p>An operation is started by the thread that completed the one before. Start with {@link
  * io.murmuration.benchmarks.load.LoadClient}.

@@ -21,7 +21,7 @@ public record Home(Path benchmarks) {
 
     /** Libraries of the benchmarks themselves. */
     private static final Pattern NOT_IN_SERVICES =
-            Pattern.compile("(bc(pkix|prov|util)|jmh|jopt|commons-math3|picocli)-");
+            Pattern.compile("(bc(pkix|prov|util)|jmh|jopt|commons-math3|picocli|HdrHistogram)-");
 
     /**
      * Returns the folders that the start script has set.
