@@ -26,8 +26,7 @@ class BenchmarksTest {
     @Test
     void helpListsWhatCanBeMeasured() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString())
-                .contains("core", "log", "store", "locks", "embedding", "Exit code 1");
+        assertThat(out.toString()).contains("core", "log", "store", "locks", "embedding", "Exit code 1");
     }
 
     @Test

@@ -140,7 +140,8 @@ public final class Turns {
         if (handOvers == 0) {
             throw new IllegalStateException("nobody got the lock in the time that counts");
         }
-        Window window = new Window(handOvers, failures, windowNanos, free.getValueAtPercentile(50), free.getValueAtPercentile(99));
+        Window window = new Window(
+                handOvers, failures, windowNanos, free.getValueAtPercentile(50), free.getValueAtPercentile(99));
         return new Contended(window, tokenAtEnd - tokenAtStart);
     }
 }
