@@ -27,8 +27,9 @@ class NoticeTest {
     private static final Pattern WRITTEN_BY_MAVEN =
             Pattern.compile(".*/|META-INF/(MANIFEST\\.MF|maven/io\\.murmuration/.*)");
 
-    /** The jars of all modules that the lab uses, which are all that are published. */
-    private final List<Path> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+    /** The jars of all published modules but the starter, which has only dependencies. */
+    private final List<Path> jars = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
             .map(Path::of)
             .filter(path -> path.startsWith(Programs.top()) && path.toString().matches(".*\\btarget\\b.*\\.jar"))
             .toList();
@@ -60,7 +61,8 @@ class NoticeTest {
 
     /** A name in the list stands for itself, and for all that continues it after the separator. */
     private static void assertListed(String heading, List<String> contents, String separator) throws IOException {
-        List<String> listed = Stream.of(Files.readString(Programs.top().resolve("NOTICE")).split("\n\n"))
+        List<String> listed = Stream.of(
+                        Files.readString(Programs.top().resolve("NOTICE")).split("\n\n"))
                 .filter(paragraph -> paragraph.startsWith(heading))
                 .flatMap(paragraph -> LISTED.matcher(paragraph).results())
                 .map(line -> line.group(1))
