@@ -11,23 +11,25 @@ SECONDS = 5
 
 
 def answer(client: KazooClient, command: str, *words: str) -> list[object]:
-    if command == 'create':
-        client.create_async(words[0], b'0').get(timeout=SECONDS)
+    if command == "create":
+        client.create_async(words[0], b"0").get(timeout=SECONDS)
         return []
-    if command == 'sync':
-        client.sync_async('/').get(timeout=SECONDS)
+    if command == "sync":
+        client.sync_async("/").get(timeout=SECONDS)
         return []
-    if command == 'get':
+    if command == "get":
         data, stat = client.get_async(words[0]).get(timeout=SECONDS)
         return [stat.mzxid, stat.version, data.decode()]
-    if command == 'drop':
+    if command == "drop":
         # kazoo has no public way to lose its connection.
         connected = client._connection._socket
         if connected is not None:
             connected.shutdown(socket.SHUT_RDWR)
         return []
-    sent = [client.set_async(path, value.encode(), int(version))
-            for path, value, version in zip(words[::3], words[1::3], words[2::3])]
+    sent = [
+        client.set_async(path, value.encode(), int(version))
+        for path, value, version in zip(words[::3], words[1::3], words[2::3])
+    ]
     zxids: list[object] = []
     for each in sent:
         try:
@@ -38,15 +40,15 @@ def answer(client: KazooClient, command: str, *words: str) -> list[object]:
 
 
 def main() -> None:
-    retry = {'max_tries': -1, 'max_delay': 0.5}
+    retry = {"max_tries": -1, "max_delay": 0.5}
     client = KazooClient(sys.argv[1], timeout=4, randomize_hosts=False, connection_retry=retry)
     client.start(timeout=60)
     for line in sys.stdin:
         try:
-            print('ok', *answer(client, *line.split()), flush=True)
+            print("ok", *answer(client, *line.split()), flush=True)
         except (KazooException, KazooTimeoutError, OSError) as failure:
             print(line.strip(), repr(failure), file=sys.stderr, flush=True)
-            print('failed', flush=True)
+            print("failed", flush=True)
 
 
 main()
