@@ -28,13 +28,10 @@ final class CaseRun implements AutoCloseable {
                 script.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     }
 
-    /**
-     * Returns the path of a script among the conformance cases; skips the test if it is missing.
-     */
+    /** Returns the path of a script of the kits. The test fails if it is missing. */
     static Path script(String name) {
-        Path all = Programs.top().resolve(System.getProperty("murmuration.conformance", "../shared/conformance"));
-        Path script = all.resolve(name).normalize();
-        skipUnless(Files.exists(script), "no conformance cases in " + script.getParent());
+        Path script = Programs.top().resolve("verification/conformance").resolve(name);
+        assertThat(script).isExecutable();
         return script;
     }
 
@@ -48,10 +45,7 @@ final class CaseRun implements AutoCloseable {
 
     /** Skips the test with one line. */
     static void skipUnless(boolean holds, String missing) {
-        if (!holds) {
-            System.out.println(missing.replaceFirst("^FAILS ", "") + ": skipped");
-        }
-        assumeTrue(holds, missing);
+        assumeTrue(holds, missing.replaceFirst("^FAILS ", ""));
     }
 
     /** Waits for a line that starts so. Returns false if the script has ended. */

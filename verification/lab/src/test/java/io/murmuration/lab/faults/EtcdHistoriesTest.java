@@ -66,7 +66,8 @@ class EtcdHistoriesTest {
 
     @Test
     void operationsAreLinearizableAndWatchesCompleteUnderKillsAndPauses(TestReporter reporter) throws Exception {
-        skipUnless(!JETCD.isEmpty(), "JETCD_CLASSPATH is not set, as by .ci/run etcd");
+        skipUnless(
+                !JETCD.isEmpty(), "JETCD_CLASSPATH is not set to what verification/conformance/classpath jetcd prints");
         skipUnless(EtcdClient.hasPython("etcd3"), "no python3-etcd3");
         try (EtcdNodes nodes = new EtcdNodes(3, folder)) {
             nodes.start();

@@ -65,7 +65,10 @@ class ZooKeeperHistoriesTest {
     @Test
     void writesAreLinearizableAndReadsInSessionOrderUnderKillsPausesAndLostConnections(TestReporter reporter)
             throws Exception {
-        skipUnless(Files.exists(JARS.resolve("complete")), "no client of ZooKeeper in " + JARS);
+        skipUnless(
+                Files.exists(JARS.resolve("complete")),
+                "no client of ZooKeeper in " + JARS
+                        + " (verification/conformance/zookeeper-clients/fetch cli brings it)");
         skipUnless(EtcdClient.hasPython("kazoo"), "no python3-kazoo");
         String context = "seed " + SEED + ", logs in " + folder;
         try (ZooKeeperNodes nodes = new ZooKeeperNodes(3, folder)) {

@@ -16,7 +16,21 @@ import java.util.stream.Stream;
 record Documents(Path top) {
 
     private static final List<String> FOLDERS = List.of(
-            "", "docs", "docs/start", "docs/guides", "docs/operation", "docs/reference", "docs/internals", "examples");
+            "",
+            "docs",
+            "docs/start",
+            "docs/guides",
+            "docs/operation",
+            "docs/reference",
+            "docs/internals",
+            "examples",
+            "verification",
+            "verification/floor",
+            "verification/conformance/consul-clients",
+            "verification/conformance/deployments",
+            "verification/conformance/etcd-clients",
+            "verification/conformance/etcdctl",
+            "verification/conformance/zookeeper-clients");
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```$");
     private static final Pattern SNIPPET = Pattern.compile("(?ms)^<!-- snippet: ([\\w-]+) -->\\n```\\w*\\n(.*?)^```$");
@@ -40,7 +54,7 @@ record Documents(Path top) {
         return new Documents(top);
     }
 
-    /** Returns the paths of all documents: those at the top and those below {@code docs}. */
+    /** Returns the paths of all documents. */
     List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
         for (String folder : FOLDERS) {
