@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.TestReporter;
 
 /**
  * The cases of etcd-io/raft for changes of the configuration: {@code simple}, {@code enter-joint}
@@ -21,8 +20,8 @@ import org.junit.jupiter.api.TestReporter;
 class ConfChangeConformanceTest {
 
     @TestFactory
-    Stream<DynamicTest> configurationsChangeAsInTheCasesOfEtcd(TestReporter reporter) {
-        return ConformanceCases.tests("etcd-raft/confchange", reporter, ConfChangeConformanceTest::check);
+    Stream<DynamicTest> configurationsChangeAsInTheCasesOfEtcd() {
+        return ConformanceCases.tests("etcd-raft/confchange", "confchange/testdata", ConfChangeConformanceTest::check);
     }
 
     private static void check(Path file) {

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.TestReporter;
 
 /**
  * The scripts by which etcd's Raft tells how several replicas deal with each other (etcd-io/raft,
@@ -17,8 +16,8 @@ import org.junit.jupiter.api.TestReporter;
 class InteractionConformanceTest {
 
     @TestFactory
-    Stream<DynamicTest> everyScriptGoesAsWritten(TestReporter reporter) {
-        return ConformanceCases.tests("etcd-raft/interaction", reporter, InteractionConformanceTest::play);
+    Stream<DynamicTest> everyScriptGoesAsWritten() {
+        return ConformanceCases.tests("etcd-raft/interaction", "testdata", InteractionConformanceTest::play);
     }
 
     private static void play(Path file) {

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.TestReporter;
 
 /**
  * The cases of etcd-io/raft for the arithmetic of quorums: {@code committed} and {@code vote} with
@@ -22,8 +21,8 @@ import org.junit.jupiter.api.TestReporter;
 class QuorumConformanceTest {
 
     @TestFactory
-    Stream<DynamicTest> quorumsDecideAsInTheCasesOfEtcd(TestReporter reporter) {
-        return ConformanceCases.tests("etcd-raft/quorum", reporter, QuorumConformanceTest::check);
+    Stream<DynamicTest> quorumsDecideAsInTheCasesOfEtcd() {
+        return ConformanceCases.tests("etcd-raft/quorum", "quorum/testdata", QuorumConformanceTest::check);
     }
 
     private static void check(Path file) {

@@ -1,32 +1,38 @@
 package io.murmuration.testkit.history;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 
 /**
- * Where the cases lie that others wrote: in the folder that {@code -Dmurmuration.conformance}
+ * Where Porcupine's histories lie: in the folder that {@code -Dmurmuration.conformance}
  * names, absolute or relative to the top of the project, else in {@code ../shared/conformance}
  * beside it.
  */
-public final class ConformanceCases {
-
-    /** The property that names the folder. */
-    public static final String PROPERTY = "murmuration.conformance";
+final class ConformanceCases {
 
     private ConformanceCases() {}
 
-    /** Returns a folder of cases, if there is one; a folder that was named has to be there. */
-    public static Optional<Path> folder(String name) {
-        Path top = projectTop();
-        String told = System.getProperty(PROPERTY, "");
-        Path cases =
-                top.resolve(told.isEmpty() ? "../shared/conformance" : told).normalize();
-        if (!told.isEmpty() && !Files.isDirectory(cases)) {
-            throw new IllegalArgumentException("no folder " + cases + ": -D" + PROPERTY
-                    + " takes a folder of cases, absolute or relative to the top of the project");
+    /**
+     * Returns the files of a kind, {@code jepsen} or {@code kv}, whose names match. Where there are
+     * none, the calling test is skipped with one line that says where to get them.
+     */
+    static List<Path> files(String kind, String names) throws IOException {
+        Path given = Path.of(System.getProperty("murmuration.conformance", "../shared/conformance"), "histories", kind);
+        Path folder = projectTop().resolve(given).normalize();
+        try (Stream<Path> all = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+            List<Path> files = all.filter(file -> file.getFileName().toString().matches(names))
+                    .sorted()
+                    .toList();
+            if (files.isEmpty()) {
+                Assumptions.abort(
+                        "copy test_data/" + kind + " of https://github.com/anishathalye/porcupine to " + given);
+            }
+            return files;
         }
-        return Optional.of(cases.resolve(name)).filter(Files::isDirectory);
     }
 
     private static Path projectTop() {

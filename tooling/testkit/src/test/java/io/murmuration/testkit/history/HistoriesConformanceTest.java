@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -17,41 +16,26 @@ class HistoriesConformanceTest {
 
     @TestFactory
     Stream<DynamicTest> historiesOfARegisterGetTheRightVerdict() throws IOException {
-        Optional<Path> folder = ConformanceCases.folder("histories/jepsen");
-        Optional<Path> verdicts =
-                folder.map(path -> path.resolve("verdicts.txt")).filter(Files::exists);
-        if (verdicts.isEmpty()) {
-            return skipped("histories/jepsen/verdicts.txt");
-        }
-        List<String> lines = Files.readAllLines(verdicts.get()).stream()
+        Path verdicts = ConformanceCases.files("jepsen", ".*\\.log").get(0).resolveSibling("verdicts.txt");
+        assumeTrue(Files.exists(verdicts), "write " + verdicts + " as verification/README.md says");
+        List<String> lines = Files.readAllLines(verdicts).stream()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .toList();
-        if (lines.stream()
-                .noneMatch(line -> Files.exists(verdicts.get().resolveSibling(line.substring(0, line.indexOf(' ')))))) {
-            return skipped("any of the " + lines.size() + " logs that histories/jepsen/verdicts.txt names");
-        }
+        assertThat(lines).as("the lines of " + verdicts).isNotEmpty();
         return lines.stream().map(line -> {
             String name = line.substring(0, line.indexOf(' '));
-            Path file = verdicts.get().resolveSibling(name);
+            Path file = verdicts.resolveSibling(name);
             return DynamicTest.dynamicTest(name, () -> ofRegister(file, line.endsWith(" true")));
         });
     }
 
     @TestFactory
     Stream<DynamicTest> historiesOfAStoreGetTheRightVerdict() throws IOException {
-        Optional<Path> folder = ConformanceCases.folder("histories/kv");
-        if (folder.isEmpty()) {
-            return skipped("histories/kv");
-        }
-        List<String> names;
-        try (Stream<Path> found = Files.list(folder.get())) {
-            names = found.map(file -> file.getFileName().toString()).sorted().toList();
-        }
-        return names.stream()
-                .filter(name -> name.endsWith("-ok.txt") || name.endsWith("-bad.txt"))
-                .map(name -> DynamicTest.dynamicTest(
-                        name, () -> ofStore(folder.get().resolve(name), name.endsWith("-ok.txt"))));
+        return ConformanceCases.files("kv", ".*-(ok|bad)\\.txt").stream().map(file -> {
+            String name = file.getFileName().toString();
+            return DynamicTest.dynamicTest(name, () -> ofStore(file, name.endsWith("-ok.txt")));
+        });
     }
 
     private static void ofRegister(Path file, boolean linearizable) throws IOException {
@@ -68,11 +52,5 @@ class HistoriesConformanceTest {
 
     private static void assertVerdict(Verdict verdict, boolean linearizable) {
         assertThat(verdict).isInstanceOf(linearizable ? Verdict.Linearizable.class : Verdict.Violated.class);
-    }
-
-    /** A skipped test, so that the build reports it. */
-    private static Stream<DynamicTest> skipped(String name) {
-        String reason = "no " + name + " in the folder of conformance cases";
-        return Stream.of(DynamicTest.dynamicTest(reason, () -> assumeTrue(false, reason)));
     }
 }
