@@ -375,6 +375,10 @@
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/main/java/**/*.java</include><include>src/test/java/**/*.java</include>
+              <include>verification/conformance/**/*.java</include><include>verification/floor/*.java</include>
+            </includes>
             <palantirJavaFormat><version>${palantir.version}</version><formatJavadoc>false</formatJavadoc></palantirJavaFormat>
             <removeUnusedImports/>
           </java>
