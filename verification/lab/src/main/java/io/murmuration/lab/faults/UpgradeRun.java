@@ -107,8 +107,8 @@ public final class UpgradeRun {
     private boolean upgrade() throws IOException, InterruptedException {
         return change(3, current)
                 && change(0, current)
-                && lead(0)
                 && change(4, old)
+                && lead(0)
                 && lead(1)
                 && change(0, old)
                 && change(0, current)

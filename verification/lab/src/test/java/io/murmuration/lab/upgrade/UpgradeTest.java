@@ -7,7 +7,6 @@ import io.murmuration.lab.faults.Program;
 import io.murmuration.lab.faults.UpgradeRun;
 import io.murmuration.lab.faults.WholeMachine;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -51,7 +50,7 @@ class UpgradeTest {
     @MethodSource("runs")
     void aClusterIsUpgradedNodeByNodeWhileClientsWork(EarlierRelease from, long seed, TestReporter reporter)
             throws Exception {
-        Program old = from.equals(EarlierRelease.MILESTONE_4) ? keepingVotes(from.program()) : from.program();
+        Program old = from.program();
 
         UpgradeRun.Report report =
                 UpgradeRun.run(old, seed, moment -> reporter.publishEntry(moment.who(), moment.what()));
@@ -68,18 +67,6 @@ class UpgradeTest {
         assertThat(report.operations().get("locks-taken")).isPositive();
         assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive))
                 .isEmpty();
-    }
-
-    /**
-     * The run makes the first node lead after its upgrade. From milestone 4 on, that node would
-     * come back as a learner, unless {@code initial-members} names it.
-     */
-    private static Program keepingVotes(Program program) {
-        List<String> options = new ArrayList<>(program.options());
-        for (int node = 0; node < 3; node++) {
-            options.add("-Dmurmuration.consensus.initial-members." + node + "=n" + (node + 1));
-        }
-        return new Program(program.name(), program.classPath(), options, program.lockClient());
     }
 
     @Test
