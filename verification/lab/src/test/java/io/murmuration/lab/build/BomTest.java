@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The BOM repeats the list of the libraries. */
-@Tag("real-time")
+@Tag("lab")
 class BomTest {
 
     /** Modules that are programs. */

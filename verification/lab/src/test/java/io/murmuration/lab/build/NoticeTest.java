@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * {@code NOTICE} names what the built jars and the packages contain of other projects, and nothing
  * else. It has a list for each of them, whose lines begin with two spaces and a name.
  */
+@Tag("lab")
 class NoticeTest {
 
     private static final Pattern LISTED = Pattern.compile("(?m)^  (\\S+)  ");

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A client that uses Consul's port of an earlier release finds its routes, fields and headers at
  * this one. {@code ConsulConformanceTest} checks what they answer.
  */
+@Tag("real-time")
 class ConsulApiTest {
 
     private final Set<String> today = new TreeSet<>();

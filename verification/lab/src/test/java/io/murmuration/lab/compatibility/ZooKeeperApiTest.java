@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A client that uses ZooKeeper's port of an earlier release finds its requests, events and
  * four-letter words at this one. {@code ZooKeeperConformanceTest} checks what they answer.
  */
+@Tag("real-time")
 class ZooKeeperApiTest {
 
     /** A name at the start of a line that a four-letter word answers. */
