@@ -134,7 +134,7 @@ class ThreeRealNodesTest {
         return named.iterator().next();
     }
 
-    /** Progress is a state that was not seen before, so a cluster that goes in circles fails too. */
+    /** Progress is a state that was not seen before, so going in circles fails too. */
     private void await(String goal, BooleanSupplier reached) {
         Set<String> seen = new HashSet<>();
         int looks = 0;

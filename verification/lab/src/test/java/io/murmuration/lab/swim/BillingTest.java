@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test that the README shows: between the tags it says what is shown there, to the letter. */
-// tag::user-test
 @Tag("cluster")
+// tag::user-test
 @MurmurationTest(nodes = 3)
 class BillingTest {
 
