@@ -110,7 +110,7 @@
       `test` runs the tests without a tag. `verify` runs the others too, but not the long suites of .ci/suite.
       CONTRIBUTING.md explains the tags.
     -->
-    <groups>none()</groups>
+    <groups>any()</groups>
     <excludedGroups>slow,faults,rollouts,simulations,planted-bugs,upgrades,operation,release,pekko,etcd,zookeeper,consul,long</excludedGroups>
     <test.untagged.phase>test</test.untagged.phase>
     <test.tagged.phase>integration-test</test.tagged.phase>
@@ -122,6 +122,8 @@
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
     <!-- Tests with real nodes wait most of the time: two test classes run at once. A small module takes one JVM. -->
     <test.jvm.forks>2</test.jvm.forks>
+    <!-- Tests without a tag never wait. A second JVM pays only in a module for which all others wait. -->
+    <test.untagged.forks>1</test.untagged.forks>
     <!-- What newer Java versions ask for; filled in by a profile below. -->
     <test.jvm.newer/>
     <checks.no.classes>true</checks.no.classes>
@@ -422,11 +424,13 @@
           </systemPropertyVariables>
         </configuration>
         <executions>
-          <execution><id>default-test</id><phase>${test.untagged.phase}</phase></execution>
+          <execution>
+            <id>default-test</id><phase>${test.untagged.phase}</phase>
+            <configuration><groups>none()</groups><forkCount>${test.untagged.forks}</forkCount></configuration>
+          </execution>
           <execution>
             <id>tagged</id><phase>${test.tagged.phase}</phase><goals><goal>test</goal></goals>
             <configuration>
-              <groups>any()</groups>
               <!-- A class can have tests of both kinds. -->
               <reportsDirectory>${project.build.directory}/surefire-reports/tagged</reportsDirectory>
             </configuration>
@@ -569,7 +573,8 @@
       <activation><property><name>test</name></property></activation>
       <properties>
         <groups/>
-        <test.tagged.phase>none</test.tagged.phase>
+        <test.untagged.phase>none</test.untagged.phase>
+        <test.tagged.phase>test</test.tagged.phase>
       </properties>
     </profile>
     <profile>
@@ -577,7 +582,8 @@
       <id>chosen-tags</id>
       <activation><property><name>groups</name></property></activation>
       <properties>
-        <test.tagged.phase>none</test.tagged.phase>
+        <test.untagged.phase>none</test.untagged.phase>
+        <test.tagged.phase>test</test.tagged.phase>
       </properties>
     </profile>
     <profile>

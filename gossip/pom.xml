@@ -12,6 +12,7 @@
   <description>How news travels.</description>
   <properties>
     <module.name>io.murmuration.gossip</module.name>
+    <test.untagged.forks>2</test.untagged.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-failure-detector</artifactId></dependency>

@@ -12,6 +12,7 @@
   <description>Who belongs.</description>
   <properties>
     <module.name>io.murmuration.membership</module.name>
+    <test.untagged.forks>2</test.untagged.forks>
     <!-- Its real nodes wait most of the time, and no other module can be built meanwhile. -->
     <test.jvm.forks>4</test.jvm.forks>
   </properties>

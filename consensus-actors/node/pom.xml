@@ -13,6 +13,7 @@
   <description>What is agreed: the API of the store and its recipes, and the actors that run them.</description>
   <properties>
     <module.name>io.murmuration.consensus</module.name>
+    <test.untagged.forks>2</test.untagged.forks>
     <!-- Its real nodes wait most of the time, and no other module can be built meanwhile. -->
     <test.jvm.forks>4</test.jvm.forks>
   </properties>

@@ -13,6 +13,7 @@
   <description>The rules of locks, queues, barriers, jobs, documents, numbers, limits, topics and workers.</description>
   <properties>
     <module.name>io.murmuration.consensus.recipes</module.name>
+    <test.untagged.forks>2</test.untagged.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-replica</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Runs any state machine on Raft: log, sessions, clients, transport, founding and autopilot.</description>
   <properties>
     <module.name>io.murmuration.consensus.replica</module.name>
+    <test.untagged.forks>2</test.untagged.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-api</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>The state machine of keys, revisions, watches and rights.</description>
   <properties>
     <module.name>io.murmuration.consensus.store</module.name>
+    <test.untagged.forks>2</test.untagged.forks>
   </properties>
   <dependencies>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consensus-recipes</artifactId></dependency>
