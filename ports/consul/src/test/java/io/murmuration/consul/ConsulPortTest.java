@@ -202,6 +202,9 @@ class ConsulPortTest {
                         new Permission(KeyRange.prefix(Bytes.of("web/")), true, true))));
         join(users.grant("ann", "web"));
         Token ann = join(users.newToken("ann", 0));
+        token = "";
+        assertThat(status("GET", "health/service/web?token=" + ann.text(), "")).isEqualTo(200);
+        assertThat(status("GET", "health/service/mail?token=" + ann.text(), "")).isEqualTo(403);
         token = ann.text();
 
         assertThat(List.of(

@@ -93,6 +93,32 @@ class AsConsulTest {
     }
 
     @Test
+    void theHealthOfAnInstanceComesAsTextIfAskedSo() {
+        port.register("{'Name':'web'}");
+
+        assertThat(port.get("agent/health/service/id/web?format=text").text()).isEqualTo("passing");
+        port.headers.put("Accept", "text/plain");
+        assertThat(port.get("agent/health/service/name/web").text()).isEqualTo("passing");
+    }
+
+    @Test
+    void aQueryWithTheHashOfAnInstanceWaitsUntilItChanges() {
+        port.register("{'Name':'web','Port':80}");
+        String hash = port.get("agent/service/web").json().get("ContentHash").asText();
+        CompletableFuture<TestPort.Reply> query = port.send("GET", "agent/service/web?hash=" + hash, "");
+        cluster.time().advance(Duration.ofSeconds(10));
+        assertThat(query).isNotDone();
+
+        port.register("{'Name':'web','Port':81}");
+
+        assertThat(cluster.await(query, Duration.ofSeconds(1))
+                        .json()
+                        .get("Port")
+                        .asInt())
+                .isEqualTo(81);
+    }
+
+    @Test
     void theListOfServicesWakesForEachInstanceButNotForItsHealth() {
         port.register("{'Name':'web','Check':{'TTL':'1h'}}");
         for (List<String> change : List.of(
