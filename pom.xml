@@ -111,7 +111,7 @@
       CONTRIBUTING.md explains the tags.
     -->
     <groups>any()</groups>
-    <excludedGroups>slow,faults,rollouts,simulations,planted-bugs,upgrades,operation,release,pekko,etcd,zookeeper,consul,long</excludedGroups>
+    <excludedGroups>slow,faults,rollouts,simulations,planted-bugs,upgrades,mixed-clusters,operation,release,pekko,etcd,zookeeper,consul,long</excludedGroups>
     <test.untagged.phase>test</test.untagged.phase>
     <test.tagged.phase>integration-test</test.tagged.phase>
     <!-- The formatter and the linters. What runs in the phase `none` does not run, nor is its plugin downloaded. -->
@@ -346,6 +346,7 @@
           <execution>
             <id>lint-main</id><phase>${lint.phase}</phase><goals><goal>testCompile</goal></goals>
             <configuration>
+              <skip>false</skip>
               <compileSourceRoots><root>${project.build.sourceDirectory}</root></compileSourceRoots>
               <outputDirectory>${project.build.directory}/lint/main</outputDirectory>
               <compilerArgs combine.self="override">

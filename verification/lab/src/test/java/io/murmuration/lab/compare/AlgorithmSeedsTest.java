@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * More seeds with {@code murmuration simulate algorithms}. Each turn of continuous integration has
+ * More seeds with {@code murmuration simulate algorithms}. Each round of continuous integration has
  * its own.
  */
 @Tag("lab")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Deployments with crashes and partitions. More seeds with {@code -Dmurmuration.seeds=5000}, or
- * with {@code murmuration simulate deployments}. Each turn of continuous integration has its own.
+ * with {@code murmuration simulate deployments}. Each round of continuous integration has its own.
  */
 @Tag("lab")
 @Tag("simulations")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's API in a cluster that is being upgraded. */
 @Tag("process")
-@Tag("upgrades")
+@Tag("mixed-clusters")
 @ExtendWith(WholeMachine.class)
 class EtcdUpgradeTest {
 

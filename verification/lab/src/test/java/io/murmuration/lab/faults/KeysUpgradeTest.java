@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of milestone 1 goes over to this build and to keys, node by node. */
 @Tag("process")
-@Tag("upgrades")
+@Tag("mixed-clusters")
 @ExtendWith(WholeMachine.class)
 class KeysUpgradeTest {
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are upgraded before the nodes, which do not know all of their commands. */
 @Tag("process")
-@Tag("upgrades")
+@Tag("mixed-clusters")
 @ExtendWith(WholeMachine.class)
 class RecipeUpgradeTest {
 

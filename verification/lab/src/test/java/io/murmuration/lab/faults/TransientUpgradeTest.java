@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The two rolling updates of docs/operation/upgrade.md, from milestone 3 to transient instances.
  */
 @Tag("process")
-@Tag("upgrades")
+@Tag("mixed-clusters")
 @ExtendWith(WholeMachine.class)
 class TransientUpgradeTest {
 

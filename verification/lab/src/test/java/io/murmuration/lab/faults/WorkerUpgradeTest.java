@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The first node of a rolling upgrade, whose leader does not know all of its commands. */
 @Tag("process")
-@Tag("upgrades")
+@Tag("mixed-clusters")
 @ExtendWith(WholeMachine.class)
 class WorkerUpgradeTest {
 

@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Programs that were made for ZooKeeper, each against a new cluster. The property {@code
  * murmuration.zk.cases} chooses cases, or parts such as {@code curator/Mutex}, and {@code
- * murmuration.zk.clusters} the clusters: both with commas, or {@code all}. The cases and parts in
- * {@code murmuration.zk.without} are left out.
+ * murmuration.zk.clusters} the clusters: both with commas, or {@code all}.
  */
 @Tag("process")
 @ExtendWith(WholeMachine.class)
@@ -90,13 +89,9 @@ class ZooKeeperConformanceTest {
     static Stream<Arguments> runs() {
         List<String> clusters = chosen("murmuration.zk.clusters", ONE, List.of(ONE, THREE, KILLED));
         String given = System.getProperty("murmuration.zk.cases", "kazoo/basics");
-        List<String> without =
-                List.of(System.getProperty("murmuration.zk.without", "").split(",", -1));
         return Stream.of((given.equals("all") ? CASES : given).split(",", -1))
                 .flatMap(name -> clusters.stream()
-                        .flatMap(cluster -> parts(name, cluster)
-                                .filter(part -> without.stream().noneMatch(other -> belongsTo(part, other)))
-                                .map(part -> Arguments.of(part, cluster))));
+                        .flatMap(cluster -> parts(name, cluster).map(part -> Arguments.of(part, cluster))));
     }
 
     private static boolean belongsTo(String part, String name) {

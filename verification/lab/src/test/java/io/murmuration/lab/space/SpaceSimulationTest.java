@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Finite disks and heaps under faults. More seeds with {@code -Dmurmuration.seeds=5000}, or
- * with {@code murmuration simulate space}. Each turn of continuous integration has its own.
+ * with {@code murmuration simulate space}. Each round of continuous integration has its own.
  */
 @Tag("lab")
 class SpaceSimulationTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The whole stack while all goes wrong that may. More seeds with {@code -Dmurmuration.seeds=5000},
- * or with {@code murmuration simulate stack}. Each turn of continuous integration has its own.
+ * or with {@code murmuration simulate stack}. Each round of continuous integration has its own.
  */
 @Tag("lab")
 @Tag("simulations")
