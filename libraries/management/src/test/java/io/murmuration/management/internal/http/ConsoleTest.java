@@ -157,6 +157,16 @@ class ConsoleTest extends InBrowser {
         await("\"euro\": 1");
     }
 
+    /** The page replaces a row that changes, also between finding it and reading it. */
+    private static void awaitRow(String name, String pattern) {
+        Awaitility.await(name)
+                .atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(browser.findElement(By.xpath("//tr[th='" + name + "']"))
+                                .getText())
+                        .containsPattern("(?s)" + pattern));
+    }
+
     @Test
     void jobsThatFailAndDeadItemsAreShown() throws Exception {
         Coordination coordination = Coordination.get(service);
@@ -172,14 +182,8 @@ class ConsoleTest extends InBrowser {
 
             await("disk full");
             await("The job sweep fails.");
-            assertThat(browser.findElement(By.xpath("//tr[th='sweep']")).getText())
-                    .matches("(?s).*failed \\d+ times?, last: .*disk full.*");
-            Awaitility.await("the report")
-                    .atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .until(() -> browser.findElement(By.xpath("//tr[th='report']"))
-                            .getText()
-                            .contains("finished"));
+            awaitRow("sweep", "failed \\d+ times?, last: .*disk full");
+            awaitRow("report", "finished");
             assertThat(browser.findElement(By.tagName("main")).getText())
                     .containsPattern("\\b1 queue\\b")
                     .containsPattern("\\d:\\d\\d:\\d\\d")
