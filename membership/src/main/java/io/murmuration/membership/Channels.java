@@ -7,6 +7,7 @@ import io.murmuration.gossip.channel.Halves;
 import io.murmuration.gossip.channel.Peer;
 import io.murmuration.gossip.crdt.Replication;
 import io.murmuration.gossip.topic.Topics;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.swim.SwimMessage;
@@ -243,7 +244,7 @@ final class Channels {
         if (!clocksPlanned && published.view().byName().size() > 1) {
             clocksPlanned = true;
             system.scheduler()
-                    .scheduleOnce(CLOCKS_DELAY, () -> startIfPossible(Kind.CLOCKS.number), system.executionContext());
+                    .scheduleOnce(CLOCKS_DELAY, () -> startIfPossible(Kind.CLOCKS.number), OwnDispatcher.of(system));
         }
         for (int i = 0; i < running.length(); i++) {
             RunningChannel<?> channel = running.get(i);

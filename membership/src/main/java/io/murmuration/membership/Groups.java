@@ -3,8 +3,8 @@ package io.murmuration.membership;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.swim.Rumour;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -203,7 +203,7 @@ public final class Groups {
             router = system.systemActorOf(
                     RouterActor.create(this, key, routing, count),
                     "murmuration-router-" + routers.size(),
-                    Props.empty());
+                    OwnDispatcher.callbackProps());
             routers.put(id, router);
         }
         return router;

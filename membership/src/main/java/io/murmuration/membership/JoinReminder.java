@@ -1,6 +1,7 @@
 package io.murmuration.membership;
 
 import akka.actor.typed.ActorSystem;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -29,7 +30,7 @@ final class JoinReminder {
     void usedBy(String user) {
         if (isOutside() && !planned.getAndSet(true)) {
             try {
-                system.scheduler().scheduleOnce(PATIENCE, () -> remind(user), system.executionContext());
+                system.scheduler().scheduleOnce(PATIENCE, () -> remind(user), OwnDispatcher.of(system));
             } catch (IllegalStateException terminating) {
                 // An actor system that terminates has no timers, and will not join.
             }

@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import io.murmuration.membership.MembershipSubscription.PacedUpdate;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -23,13 +24,15 @@ import org.slf4j.LoggerFactory;
 final class ListenerActor extends AbstractBehavior<ListenerActor.Command> {
 
     /** The messages that the actor accepts. */
-    sealed interface Command permits PacedUpdate, Returned, Retry {}
+    sealed interface Command permits PacedUpdate, Returned, Refused, Retry {}
 
     enum Returned implements Command {
         INSTANCE
     }
 
     /** The executor has refused the current update. */
+    record Refused(RuntimeException why) implements Command {}
+
     enum Retry implements Command {
         INSTANCE
     }
@@ -52,6 +55,20 @@ final class ListenerActor extends AbstractBehavior<ListenerActor.Command> {
 
         void close() {
             closed = true;
+        }
+
+        private void submit(MembershipUpdate update, ActorRef<Command> actor) {
+            try {
+                executor.execute(() -> {
+                    try {
+                        call(update);
+                    } finally {
+                        actor.tell(Returned.INSTANCE);
+                    }
+                });
+            } catch (RuntimeException refused) {
+                actor.tell(new Refused(refused));
+            }
         }
 
         private void call(MembershipUpdate update) {
@@ -88,6 +105,7 @@ final class ListenerActor extends AbstractBehavior<ListenerActor.Command> {
         return newReceiveBuilder()
                 .onMessage(PacedUpdate.class, this::onUpdate)
                 .onMessageEquals(Returned.INSTANCE, this::onReturned)
+                .onMessage(Refused.class, this::onRefused)
                 .onMessageEquals(Retry.INSTANCE, this::call)
                 .build();
     }
@@ -115,24 +133,19 @@ final class ListenerActor extends AbstractBehavior<ListenerActor.Command> {
             return this;
         }
         ActorRef<Command> self = getContext().getSelf();
-        try {
-            gate.executor.execute(() -> {
-                try {
-                    gate.call(next.update());
-                } finally {
-                    self.tell(Returned.INSTANCE);
-                }
-            });
-            return this;
-        } catch (RuntimeException refused) {
-            if (gate.closed) {
-                return Behaviors.stopped();
-            }
-            getContext()
-                    .getLog()
-                    .warn("listener's executor refuses tasks, tried again soon: listener={}", gate.listener, refused);
-            getContext().scheduleOnce(RETRY, self, Retry.INSTANCE);
-            return this;
+        // The listener's executor may block, or run the listener on the calling thread.
+        OwnDispatcher.callbacks(getContext().getSystem()).execute(() -> gate.submit(next.update(), self));
+        return this;
+    }
+
+    private Behavior<Command> onRefused(Refused refused) {
+        if (gate.closed) {
+            return Behaviors.stopped();
         }
+        getContext()
+                .getLog()
+                .warn("listener's executor refuses tasks, tried again soon: listener={}", gate.listener, refused.why());
+        getContext().scheduleOnce(RETRY, getContext().getSelf(), Retry.INSTANCE);
+        return this;
     }
 }

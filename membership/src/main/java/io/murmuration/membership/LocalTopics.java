@@ -4,6 +4,7 @@ import akka.actor.typed.DispatcherSelector;
 import io.murmuration.gossip.channel.Peer;
 import io.murmuration.gossip.topic.Note;
 import io.murmuration.gossip.topic.Topics;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
@@ -62,7 +63,7 @@ final class LocalTopics implements Topics.Receiver {
     LocalTopics(Channels channels, PublishedView published, Tags configured) {
         this.channels = channels;
         this.configured = configured;
-        this.dispatcher = channels.system().executionContext();
+        this.dispatcher = OwnDispatcher.callbacks(channels.system());
         this.blocking = channels.system().dispatchers().lookup(DispatcherSelector.blocking());
         Peer self = published.hasSelf() ? peer(published.self()) : new Peer("local", 1);
         channel.complete(channels.start(Channels.Kind.TOPICS, sender -> new Topics(self, sender, this)));

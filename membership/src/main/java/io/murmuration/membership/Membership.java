@@ -12,6 +12,7 @@ import akka.annotation.InternalApi;
 import akka.japi.function.Function;
 import akka.pattern.StatusReply;
 import io.murmuration.membership.discovery.ContactPoints;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.internal.jackson.AddedModules;
 import io.murmuration.membership.internal.variant.Variant;
 import io.murmuration.membership.member.Address;
@@ -154,7 +155,7 @@ public final class Membership implements Extension {
     public CompletionStage<Done> leave() {
         Duration timeout =
                 settings.swim().upkeep().leaveTimeout().multipliedBy(2).plus(ASK_TIMEOUT);
-        return AskPattern.ask(node.manager(), MembershipCommand.Leave::new, timeout, system.scheduler());
+        return offActor(AskPattern.ask(node.manager(), MembershipCommand.Leave::new, timeout, system.scheduler()));
     }
 
     /**
@@ -258,6 +259,9 @@ public final class Membership implements Extension {
      * That is the case when the actor has stopped, or when its member has failed, left or
      * restarted. It is also the case when no live member that this node knows has the actor's
      * address: then the notice is sent at once. So join before you watch actors of other nodes.
+     *
+     * <p>If the actor has stopped and its node is still a member, the notice comes after the
+     * messages that the actor has sent to this node.
      *
      * <p>A member that was unreachable may be declared dead and recover later. The notice is not
      * revoked then. Watching the same actor again replaces the notice.
@@ -382,11 +386,19 @@ public final class Membership implements Extension {
     }
 
     private <T> CompletionStage<T> ask(Function<ActorRef<T>, MembershipCommand> command) {
-        return AskPattern.ask(node.manager(), command, ASK_TIMEOUT, system.scheduler());
+        return offActor(AskPattern.ask(node.manager(), command, ASK_TIMEOUT, system.scheduler()));
     }
 
     private <T> CompletionStage<T> askWithStatus(Function<ActorRef<StatusReply<T>>, MembershipCommand> command) {
-        return AskPattern.askWithStatus(node.manager(), command, ASK_TIMEOUT, system.scheduler());
+        return offActor(AskPattern.askWithStatus(node.manager(), command, ASK_TIMEOUT, system.scheduler()));
+    }
+
+    /**
+     * The future of an ask runs most callbacks on the JDK's common pool, but those behind {@code
+     * exceptionally} or {@code allOf} on the thread of the actor that replies.
+     */
+    private static <T> CompletionStage<T> offActor(CompletionStage<T> asked) {
+        return OwnDispatcher.completedOn(asked.toCompletableFuture().defaultExecutor(), asked);
     }
 
     /** The id of the extension, also for {@code akka.actor.typed.extensions}. */

@@ -4,11 +4,13 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
+import com.typesafe.config.Config;
 import io.murmuration.membership.discovery.ContactPoints;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -39,35 +41,53 @@ record MembershipNode(
             MembershipSettings settings,
             ContactPoints contactPoints,
             Function<MembershipActor.Parts, Behavior<MembershipActor.Command>> manager) {
+        refuseCheckOfOwnMessages(system.settings().config());
         Identity identity = Identity.of(system, settings);
         PublishedView published = new PublishedView(identity);
         published.onUse(new JoinReminder(system, published, settings.discovery().looksForOthers())::usedBy);
         LoopbackWarnings loopback = new LoopbackWarnings();
-        ActorRef<SubscriptionsActor.Command> subscriptions =
-                system.systemActorOf(SubscriptionsActor.create(published), "murmuration-subscriptions", Props.empty());
+        ActorRef<SubscriptionsActor.Command> subscriptions = system.systemActorOf(
+                SubscriptionsActor.create(published), "murmuration-subscriptions", OwnDispatcher.props());
         Channels channels =
                 new Channels(system, published, settings.swim().spread().packetBytes());
         MembershipActor.Parts parts = new MembershipActor.Parts(
                 identity,
                 published,
                 subscriptions,
-                contactPoints,
+                onCallbackThread(system, contactPoints),
                 Surroundings.of(system).transport().apply(settings.network()),
                 channels,
                 loopback);
         ActorRef<MembershipActor.Command> membership =
-                system.systemActorOf(manager.apply(parts), "murmuration-membership", Props.empty());
+                system.systemActorOf(manager.apply(parts), "murmuration-membership", OwnDispatcher.props());
         channels.sendThrough(membership);
         ActorRef<GroupsActor.Command> groups =
-                system.systemActorOf(GroupsActor.create(membership), "murmuration-groups", Props.empty());
+                system.systemActorOf(GroupsActor.create(membership), "murmuration-groups", OwnDispatcher.props());
         ActorRef<WatchActor.Command> watch =
-                system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, Props.empty());
+                system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, OwnDispatcher.props());
         if (system.address().hasGlobalScope()) {
             subscriptions.tell(new SubscriptionsActor.Listen(
                     new ListenerActor.Gate(new RestartedPeers(system), Runnable::run), true));
         }
         leaveOnShutdown(system, settings, membership.narrow());
         return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);
+    }
+
+    /** Akka would drop each message between the node's actors, and the node would never start. */
+    private static void refuseCheckOfOwnMessages(Config config) {
+        String key = "akka.actor.no-serialization-verification-needed-class-prefix";
+        String own = "io.murmuration.";
+        if (config.getBoolean("akka.actor.serialize-messages")
+                && config.getStringList(key).stream().noneMatch(own::startsWith)) {
+            throw new IllegalArgumentException("akka.actor.serialize-messages = on would drop the messages between"
+                    + " the actors of this node: add \"" + own + "\" to " + key);
+        }
+    }
+
+    /** A class of the application may find the contact points. */
+    private static ContactPoints onCallbackThread(ActorSystem<?> system, ContactPoints contactPoints) {
+        return () -> CompletableFuture.supplyAsync(contactPoints::contactPoints, OwnDispatcher.callbacks(system))
+                .thenCompose(found -> found);
     }
 
     private static void leaveOnShutdown(

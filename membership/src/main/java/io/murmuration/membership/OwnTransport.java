@@ -6,6 +6,7 @@ import io.murmuration.membership.MembershipActor.Command;
 import io.murmuration.membership.MembershipActor.Counted;
 import io.murmuration.membership.MembershipActor.FromTransport;
 import io.murmuration.membership.MembershipCommand.GetStats;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.swim.Packet;
 import io.murmuration.membership.transport.Transport;
@@ -40,7 +41,7 @@ final class OwnTransport {
     void bind() {
         if (running == null) {
             ActorRef<TransportEvent> events = context.messageAdapter(TransportEvent.class, FromTransport::new);
-            running = context.spawn(transport.behavior(events), "transport");
+            running = context.spawn(transport.behavior(events), "transport", OwnDispatcher.props());
             context.watch(running);
         }
     }

@@ -2,6 +2,7 @@ package io.murmuration.membership;
 
 import akka.actor.Identify;
 import akka.actor.typed.ActorSystem;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
@@ -81,8 +82,7 @@ final class RestartedPeers implements MembershipListener {
                 .actorSelection(address + "/system")
                 .tell(new Identify(0), system.classicSystem().deadLetters());
         try {
-            system.scheduler()
-                    .scheduleOnce(PAUSE, () -> select(address, process, times - 1), system.executionContext());
+            system.scheduler().scheduleOnce(PAUSE, () -> select(address, process, times - 1), OwnDispatcher.of(system));
         } catch (IllegalStateException ended) {
             // The actor system has ended, and sends nothing any more.
             selected.remove(process);

@@ -3,12 +3,12 @@ package io.murmuration.membership;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.gossip.channel.Channel;
 import io.murmuration.gossip.channel.Peer;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.nio.BufferUnderflowException;
@@ -73,7 +73,7 @@ final class RunningChannel<C extends Channel> {
         this.actor = system.systemActorOf(
                 Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
                 "murmuration-" + kind.name().toLowerCase(Locale.ROOT).replace('_', '-'),
-                Props.empty());
+                OwnDispatcher.props());
     }
 
     /** Calls the channel on this thread, after it has got the members of the current view. */

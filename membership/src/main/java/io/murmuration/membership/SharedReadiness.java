@@ -2,6 +2,7 @@ package io.murmuration.membership;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.gossip.crdt.Replication;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,7 +55,7 @@ final class SharedReadiness {
             ready.complete(null);
         } else {
             report(now - beganAt);
-            system.scheduler().scheduleOnce(LOOK, this::look, system.executionContext());
+            system.scheduler().scheduleOnce(LOOK, this::look, OwnDispatcher.callbacks(system));
         }
     }
 

@@ -13,6 +13,7 @@ import io.murmuration.membership.MembershipSubscription.PacedUpdate;
 import io.murmuration.membership.MembershipSubscription.Subscribe;
 import io.murmuration.membership.MembershipSubscription.SubscribeAcknowledged;
 import io.murmuration.membership.MembershipSubscription.Unsubscribe;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import java.util.LinkedHashMap;
@@ -186,7 +187,8 @@ final class SubscriptionsActor extends AbstractBehavior<SubscriptionsActor.Comma
     }
 
     private Behavior<Command> onListen(Listen listen) {
-        ActorRef<ListenerActor.Command> listener = getContext().spawnAnonymous(ListenerActor.create(listen.gate()));
+        ActorRef<ListenerActor.Command> listener =
+                getContext().spawnAnonymous(ListenerActor.create(listen.gate()), OwnDispatcher.props());
         listeners.put(listen.gate(), listener);
         if (listen.needsJoin()) {
             published.usedBy("a listener");

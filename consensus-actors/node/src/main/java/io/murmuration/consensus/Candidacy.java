@@ -8,10 +8,12 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.internal.election.ElectionActor;
 import io.murmuration.consensus.internal.election.LeaderElector;
 import io.murmuration.consensus.lock.LockValidation;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,6 +24,7 @@ public final class Candidacy implements AutoCloseable {
 
     private final ActorRef<Object> actor;
     private final CompletionStage<Void> ended;
+    private final Executor callbacks;
 
     /**
      * Proclamations without an answer. The actor answers none that arrive after the candidate has
@@ -32,9 +35,11 @@ public final class Candidacy implements AutoCloseable {
     private final AtomicLong proclaimed = new AtomicLong();
     private volatile boolean hasWithdrawn;
 
-    Candidacy(ActorRef<Object> actor, CompletionStage<Void> ended) {
+    /** @param callbacks completes the futures, which keeps the application off the actor's thread */
+    Candidacy(ActorRef<Object> actor, CompletionStage<Void> ended, Executor callbacks) {
         this.actor = actor;
-        this.ended = ended;
+        this.callbacks = callbacks;
+        this.ended = OwnDispatcher.completedOn(callbacks, ended);
         ended.thenRun(() -> {
             hasWithdrawn = true;
             proclaiming.values().forEach(Candidacy::withdrawn);
@@ -81,7 +86,7 @@ public final class Candidacy implements AutoCloseable {
         if (hasWithdrawn) {
             withdrawn(done);
         }
-        return done.whenComplete((nothing, failure) -> proclaiming.remove(number));
+        return done.whenCompleteAsync((nothing, failure) -> proclaiming.remove(number), callbacks);
     }
 
     private static void withdrawn(CompletableFuture<Void> proclaimed) {

@@ -9,7 +9,6 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.ExtensionSetup;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
@@ -52,6 +51,7 @@ import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.ShutdownTask;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -134,14 +134,14 @@ public final class Coordination implements Extension {
         client = system.systemActorOf(
                 ClientActor.create(settings.client().core(), environment, inbox),
                 "murmuration-client",
-                DispatcherSelector.fromConfig(CLIENT_DISPATCHER));
+                OwnDispatcher.mailboxOn(DispatcherSelector.fromConfig(CLIENT_DISPATCHER)));
         inbox.open(client);
         requests = inbox;
         caller = null;
         node = system.systemActorOf(
                 CoordinationActor.create(settings, client, environment),
                 "murmuration-coordination",
-                DispatcherSelector.fromConfig(REPLICA_DISPATCHER));
+                OwnDispatcher.mailboxOn(DispatcherSelector.fromConfig(REPLICA_DISPATCHER)));
         store = groupClient(STORE);
         code = new RunningCode();
         // A stopping node waits for listeners, not for their leaders: a listener may stop it.
@@ -153,7 +153,7 @@ public final class Coordination implements Extension {
                 new SharedSession(this::openSession, settings.locks().sessionTtl()),
                 this::nodeName,
                 code);
-        manager = system.systemActorOf(ManagerActor.create(this), "murmuration-manager", Props.empty());
+        manager = system.systemActorOf(ManagerActor.create(this), "murmuration-manager", OwnDispatcher.callbackProps());
         workers = new Workers(
                 system,
                 new LeaderElector.Context(
@@ -657,7 +657,8 @@ public final class Coordination implements Extension {
      */
     public CompletionStage<Backup> backup() {
         return untilTerminated(
-                BackupCollector.ask(kv(), node::tell, store.timing()).toCompletableFuture());
+                BackupCollector.ask(kv(), node::tell, store.timing().forCallbacks())
+                        .toCompletableFuture());
     }
 
     /**
@@ -681,6 +682,7 @@ public final class Coordination implements Extension {
                         own.connectionsLost() + calls.connectionsLost(),
                         own.backups()));
         Runnable inTime = Timing.of(system)
+                .forCallbacks()
                 .after(COUNTING, () -> stats.completeExceptionally(new TimeoutException("not within " + COUNTING)));
         return untilTerminated(stats).whenComplete((done, failure) -> inTime.run());
     }

@@ -18,6 +18,7 @@ import io.murmuration.consensus.internal.worker.Workers;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.lock.LockValidation;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,7 +87,7 @@ public final class Election {
      *
      * @param value visible to all observers, at most 64 KiB
      * @param priority 0 to {@link #TOP_PRIORITY}; the waiting candidate with the highest is next
-     * @param listener called on a thread of the actor system, one call at a time
+     * @param listener called on {@code murmuration.callback-dispatcher}, one call at a time
      * @throws IllegalArgumentException if the value is too large or the priority is out of range
      */
     public Candidacy campaign(Bytes value, int priority, ElectionListener listener) {
@@ -134,9 +135,11 @@ public final class Election {
                 steps,
                 endsByItself,
                 ended);
+        // The actor calls a listener of the application itself. Steps have their own thread.
+        Props props = steps == null ? OwnDispatcher.callbackProps() : OwnDispatcher.props();
         ActorRef<Object> actor =
-                system.systemActorOf(ElectionActor.create(plan), workers.actorName("candidate"), Props.empty());
-        Candidacy candidacy = new Candidacy(actor, ended);
+                system.systemActorOf(ElectionActor.create(plan), workers.actorName("candidate"), props);
+        Candidacy candidacy = new Candidacy(actor, ended, OwnDispatcher.callbacks(system));
         Workers.Leaving leaving = new Workers.Leaving() {
             @Override
             public CompletionStage<Void> leave() {
@@ -157,7 +160,7 @@ public final class Election {
      * queue. Completed with whether the leader was on this node.
      */
     public CompletionStage<Boolean> resign() {
-        return workers.resign(name, "resigned on request");
+        return OwnDispatcher.completedOn(OwnDispatcher.callbacks(system), workers.resign(name, "resigned on request"));
     }
 
     /** An observation; closing it ends the calls. */

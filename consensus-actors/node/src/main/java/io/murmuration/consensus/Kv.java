@@ -322,7 +322,7 @@ public final class Kv {
                 changed.completeExceptionally(CoordinationException.refused(Reason.UNAVAILABLE, ended.why()));
             }
         });
-        Runnable callOff = groupClient.timing().after(wait, () -> changed.complete(revision));
+        Runnable callOff = groupClient.timing().forCallbacks().after(wait, () -> changed.complete(revision));
         return changed.whenComplete((seen, failure) -> {
                     callOff.run();
                     handle.close();

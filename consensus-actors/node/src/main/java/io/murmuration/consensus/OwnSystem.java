@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ final class OwnSystem {
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "murmuration-end-remoting", () -> {
                     system.scheduler()
-                            .scheduleOnce(REMOTING_PATIENCE, () -> abandonRemoting(system), system.executionContext());
+                            .scheduleOnce(REMOTING_PATIENCE, () -> abandonRemoting(system), OwnDispatcher.of(system));
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         system.terminate();

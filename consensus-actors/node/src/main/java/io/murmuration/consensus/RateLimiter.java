@@ -148,6 +148,7 @@ public final class RateLimiter {
             if (calls.count(each.granted()) && each.waitNanos() > 0) {
                 untilStopped.accept(each.caller());
                 client.timing()
+                        .forCallbacks()
                         .after(
                                 Duration.ofNanos(each.waitNanos()),
                                 () -> each.caller().complete(true));

@@ -13,6 +13,7 @@ import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Lock;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -85,7 +86,7 @@ public final class MurmurationLease extends Lease {
                     + " murmuration.consensus.locks.session-ttl, " + ttl.toMillis() + " ms, not "
                     + settings.timeoutSettings().getHeartbeatTimeout().toMillis() + " ms");
         }
-        system.dispatcher().execute(this::connect);
+        OwnDispatcher.callbacks(Adapter.toTyped(system)).execute(this::connect);
     }
 
     private void connect() {
@@ -108,7 +109,7 @@ public final class MurmurationLease extends Lease {
     }
 
     private Cancellable after(Duration time, Runnable work) {
-        return system.scheduler().scheduleOnce(time, work, system.dispatcher());
+        return system.scheduler().scheduleOnce(time, work, OwnDispatcher.callbacks(Adapter.toTyped(system)));
     }
 
     @Override

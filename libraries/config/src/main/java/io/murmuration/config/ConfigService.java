@@ -5,7 +5,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import io.murmuration.config.Settings.Reading;
 import io.murmuration.consensus.Config;
 import io.murmuration.consensus.Coordination;
@@ -22,6 +21,7 @@ import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.SettingsReader;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Member;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,8 +80,11 @@ public final class ConfigService implements Extension {
         Optional<DiskCache> file = file(system, coordination).map(DiskCache::new);
         disk = file.map(DiskCache::load).orElse(DiskCache.Content.NONE);
         actor = system.systemActorOf(
-                SettingsActor.create(this, file), "murmuration-config", DispatcherSelector.blocking());
-        manager = system.systemActorOf(ConfigManagerActor.create(this), "murmuration-config-manager", Props.empty());
+                SettingsActor.create(this, file),
+                "murmuration-config",
+                OwnDispatcher.mailboxOn(DispatcherSelector.blocking()));
+        manager = system.systemActorOf(
+                ConfigManagerActor.create(this), "murmuration-config-manager", OwnDispatcher.callbackProps());
     }
 
     /** Consensus refuses unknown files in its directory, but not in the folder {@code node}. */
@@ -152,7 +155,7 @@ public final class ConfigService implements Extension {
         AtomicReference<@Nullable FollowedDocument> last = new AtomicReference<>();
         // A document on disk may be older than what a majority would answer in a moment.
         CompletableFuture<String> asked = settings.ready.copy();
-        system.scheduler().scheduleOnce(PATIENCE, () -> asked.complete(""), system.executionContext());
+        system.scheduler().scheduleOnce(PATIENCE, () -> asked.complete(""), OwnDispatcher.callbacks(system));
         Consumer<Object> tell = news -> {
             synchronized (last) {
                 FollowedDocument now =

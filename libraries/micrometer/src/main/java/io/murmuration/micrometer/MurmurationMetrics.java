@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.management.internal.node.MetricSource;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ public final class MurmurationMetrics implements MeterBinder, AutoCloseable {
      * @throws IllegalArgumentException if a setting of the membership is invalid
      */
     public MurmurationMetrics(ActorSystem<?> system) {
-        this(reading(system), Timing.of(system));
+        this(reading(system), Timing.of(system).forCallbacks());
         system.getWhenTerminated().thenRun(this::close);
     }
 
@@ -61,7 +62,7 @@ public final class MurmurationMetrics implements MeterBinder, AutoCloseable {
     /** Meters are registered by threads for any work, not by those of the membership. */
     private static Supplier<CompletionStage<List<Metric>>> reading(ActorSystem<?> system) {
         MetricSource source = MetricSource.of(system);
-        return () -> source.read().thenApplyAsync(Function.identity(), system.executionContext());
+        return () -> source.read().thenApplyAsync(Function.identity(), OwnDispatcher.callbacks(system));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.murmuration.services;
 
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * An instance that this process has registered for itself. It is in the catalogue until this is
@@ -21,9 +23,13 @@ public final class Registration implements AutoCloseable {
 
     private final OwnInstance own;
     private final ActorRef<RegistryActor.Command> registry;
+    private final Executor callbacks;
+    private final CompletableFuture<ServiceInstance> registered;
     private final List<AutoCloseable> follows = new ArrayList<>();
 
-    Registration(OwnInstance own, ActorRef<RegistryActor.Command> registry) {
+    Registration(OwnInstance own, ActorRef<RegistryActor.Command> registry, Executor callbacks) {
+        this.callbacks = callbacks;
+        this.registered = OwnDispatcher.completedOn(callbacks, own.registered());
         this.own = own;
         this.registry = registry;
     }
@@ -45,7 +51,7 @@ public final class Registration implements AutoCloseable {
      * this node ends.
      */
     public CompletionStage<ServiceInstance> registered() {
-        return own.registered().minimalCompletionStage();
+        return registered.minimalCompletionStage();
     }
 
     /** Reports that the instance works, for {@link io.murmuration.services.api.Check#ttl}. */
@@ -113,7 +119,7 @@ public final class Registration implements AutoCloseable {
                 throw new IllegalStateException(impossible);
             }
         }
-        return done;
+        return OwnDispatcher.completedOn(callbacks, done);
     }
 
     /** Removes the instance without waiting. */

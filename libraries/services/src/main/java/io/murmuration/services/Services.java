@@ -6,7 +6,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.Coordination;
@@ -15,6 +14,7 @@ import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.services.api.Balancing;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.Health;
@@ -103,8 +103,9 @@ public final class Services implements Extension {
         external = new ExternalInstances(kv, members);
         CheckRunner runner = new Probes(settings.scripts(), system.dispatchers().lookup(Aside.CHECKS));
         registry = system.systemActorOf(
-                RegistryActor.create(settings, runner, counters), "murmuration-services", Props.empty());
-        manager = system.systemActorOf(ServicesActor.create(this), "murmuration-services-manager", Props.empty());
+                RegistryActor.create(settings, runner, counters), "murmuration-services", OwnDispatcher.props());
+        manager = system.systemActorOf(
+                ServicesActor.create(this), "murmuration-services-manager", OwnDispatcher.callbackProps());
         CoordinatedShutdown.get(Adapter.toClassic(system))
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "murmuration-deregister", () -> {
                     stopDns();
@@ -178,7 +179,7 @@ public final class Services implements Extension {
 
     private Registration register(OwnInstance own) {
         ServiceDefinition definition = own.definition();
-        Registration registration = new Registration(own, registry);
+        Registration registration = new Registration(own, registry, OwnDispatcher.callbacks(system));
         registration.follow(reserve(own));
         registry.tell(new RegistryActor.Register(own));
         for (int i = 0; i < definition.checks().size(); i++) {

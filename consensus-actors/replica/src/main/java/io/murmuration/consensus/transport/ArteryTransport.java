@@ -5,7 +5,6 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.transport.SocketSettings.Patience;
 import io.murmuration.consensus.wire.Handshake;
@@ -13,6 +12,7 @@ import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.consensus.wire.PacketCodec;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.internal.variant.Variant;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -106,8 +106,8 @@ public final class ArteryTransport implements Transport {
                             + " include \"murmuration-consensus-artery.conf\"");
         }
         CompletableFuture<ArteryTransport> ready = new CompletableFuture<>();
-        ActorRef<ArteryMessage> actor =
-                system.systemActorOf(behavior(ready, patience), NAME + NUMBERS.incrementAndGet(), Props.empty());
+        ActorRef<ArteryMessage> actor = system.systemActorOf(
+                behavior(ready, patience), NAME + NUMBERS.incrementAndGet(), OwnDispatcher.props());
         ArteryTransport transport = new ArteryTransport(system, actor, new Terms(handshake, patience), owner, receiver);
         ready.complete(transport);
         return transport;

@@ -12,6 +12,7 @@ import io.murmuration.consensus.session.SessionState;
 import io.murmuration.lease.internal.MemberRecords.Entry;
 import io.murmuration.lease.internal.MemberRecords.Listing;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import java.time.Duration;
@@ -114,7 +115,7 @@ final class Formation {
     }
 
     private void after(Duration delay) {
-        system.scheduler().scheduleOnce(delay, this::play, system.executionContext());
+        system.scheduler().scheduleOnce(delay, this::play, OwnDispatcher.of(system));
     }
 
     private boolean isStopping() {

@@ -72,7 +72,7 @@ public final class ServiceFeed implements AutoCloseable {
     }
 
     private void refreshLater() {
-        kv.timing().after(FOR_EACH.multipliedBy(copy.size()), this::refresh);
+        kv.timing().forCallbacks().after(FOR_EACH.multipliedBy(copy.size()), this::refresh);
     }
 
     private void refresh() {

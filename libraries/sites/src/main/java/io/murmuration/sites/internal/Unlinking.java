@@ -13,6 +13,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteState;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class Unlinking {
 
     private void later() {
         try {
-            system.scheduler().scheduleOnce(pause, this::look, system.executionContext());
+            system.scheduler().scheduleOnce(pause, this::look, OwnDispatcher.of(system));
         } catch (IllegalStateException ended) {
             LOG.debug("no further look at linked sites: the actor system has ended");
         }

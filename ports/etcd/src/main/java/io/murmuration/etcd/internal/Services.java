@@ -19,6 +19,7 @@ import io.murmuration.etcd.internal.lease.LeaseService;
 import io.murmuration.etcd.internal.lock.LockService;
 import io.murmuration.etcd.internal.watch.LeaderCheck;
 import io.murmuration.etcd.internal.watch.WatchService;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +42,7 @@ public final class Services {
         CallAuthenticator gatekeeper = new CallAuthenticator(system);
 
         leader = new LeaderCheck(coordination.kv(), headers);
-        coordination.listen(event -> leader.reached(), system.executionContext());
+        coordination.listen(event -> leader.reached(), OwnDispatcher.of(system));
         methods = new Methods(leader.before(node.before(new FirstRevision(coordination::kv).before(gatekeeper))));
 
         long heapBytes = HeapShares.of(system.settings().config()).bytes();

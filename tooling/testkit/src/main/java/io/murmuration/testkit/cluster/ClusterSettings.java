@@ -61,6 +61,8 @@ public record ClusterSettings(int nodes, long seed, String config) {
                 "akka.scheduler.implementation = \"" + LaneScheduler.class.getName() + "\"",
                 "akka.coordinated-shutdown.run-by-jvm-shutdown-hook = off",
                 "akka.coordinated-shutdown.run-by-actor-system-terminate = off",
+                "murmuration.dispatcher.executor = " + ON_CLUSTER_THREAD,
+                "murmuration.callback-dispatcher.executor = " + ON_CLUSTER_THREAD,
                 "murmuration.consensus.replica-dispatcher.executor = " + ON_CLUSTER_THREAD,
                 // Real time must not decide the order of messages.
                 "murmuration.consensus.replica-dispatcher.throughput-deadline-time = 0",

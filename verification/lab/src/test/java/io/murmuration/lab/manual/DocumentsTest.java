@@ -254,7 +254,7 @@ class DocumentsTest {
                 .getConfig("murmuration")
                 .entrySet()
                 .stream()
-                .filter(entry -> !entry.getKey().contains("-dispatcher."))
+                .filter(entry -> !entry.getKey().contains("dispatcher."))
                 .forEach(entry -> wanted.put(entry.getKey(), entry.getValue().render(ConfigRenderOptions.concise())));
 
         Map<String, String> shown = new TreeMap<>();

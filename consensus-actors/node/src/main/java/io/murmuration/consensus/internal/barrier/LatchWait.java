@@ -45,7 +45,8 @@ public final class LatchWait implements RangeFollower.Copy {
         Duration half = patience.dividedBy(2);
         Kv reader = kv.within(half.compareTo(READ_MAX) < 0 ? half : READ_MAX);
         LatchWait wait = new LatchWait(reader, latch);
-        Runnable stop = kv.timing().after(patience, () -> wait.open.completeExceptionally(wait.late(patience)));
+        Runnable stop =
+                kv.timing().forCallbacks().after(patience, () -> wait.open.completeExceptionally(wait.late(patience)));
         RangeFollower follower = new RangeFollower(reader, wait.key, wait);
         CompletionStage<Void> open = wait.open;
         open.whenComplete((done, failure) -> {

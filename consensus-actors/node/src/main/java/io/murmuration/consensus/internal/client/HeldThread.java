@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.client;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.Arrays;
@@ -45,7 +46,7 @@ final class HeldThread implements Runnable {
     static void watch(ActorSystem<?> system) {
         if (EventLoop.runsThisThread()) {
             HeldThread watch = new HeldThread(EventLoop.current(), Thread.currentThread());
-            system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, watch, system.executionContext());
+            system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, watch, OwnDispatcher.of(system));
         }
     }
 

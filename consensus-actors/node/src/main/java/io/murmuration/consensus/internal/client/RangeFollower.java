@@ -66,7 +66,7 @@ public final class RangeFollower implements Listening {
     public RangeFollower(Kv kv, KeyRange range, Copy copy) {
         this(
                 (spec, watcher) -> kv.watch(spec, watcher)::close,
-                work -> kv.timing().again(PAUSE, work),
+                work -> kv.timing().forCallbacks().again(PAUSE, work),
                 range,
                 copy);
     }

@@ -1,8 +1,8 @@
 package io.murmuration.consensus.internal.client;
 
-import akka.actor.Cancellable;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 
 /** Clock and timers of this node, for classes that are not actors. Thread-safe. */
@@ -20,8 +20,9 @@ public interface Timing {
     long nowNanos();
 
     /**
-     * Runs {@code work} after a delay of at most {@link #FARTHEST}, on any thread. Returns a task
-     * that cancels it.
+     * Runs {@code work} after a delay of at most {@link #FARTHEST}. Returns a task that cancels it.
+     * The work runs on the toolkit's own dispatcher: it must not block, and needs {@link
+     * #forCallbacks} to reach code of the application.
      */
     Runnable after(Duration delay, Runnable work);
 
@@ -32,32 +33,13 @@ public interface Timing {
      */
     Runnable again(Duration most, Runnable work);
 
+    /** Returns timers whose work may call the application, or complete one of its futures. */
+    default Timing forCallbacks() {
+        return this;
+    }
+
     /** Returns the clock of the node's environment, and Akka's scheduler, which follows it. */
     static Timing of(ActorSystem<?> system) {
-        Surroundings runtime = Surroundings.of(system);
-        return new Timing() {
-            @Override
-            public long nowNanos() {
-                return runtime.nowNanos();
-            }
-
-            @Override
-            public Runnable again(Duration most, Runnable work) {
-                long chance = runtime.seeds().getAsLong();
-                return after(Duration.ofNanos(Math.floorMod(chance, most.toNanos()) + 1), work);
-            }
-
-            @Override
-            public Runnable after(Duration delay, Runnable work) {
-                try {
-                    Cancellable waiting =
-                            system.scheduler().scheduleOnce(bounded(delay), work, system.executionContext());
-                    return waiting::cancel;
-                } catch (IllegalStateException ended) {
-                    // The actor system has ended, and everything that waits in it fails anyway.
-                    return () -> {};
-                }
-            }
-        };
+        return new SystemTiming(system, Surroundings.of(system), OwnDispatcher.of(system));
     }
 }

@@ -51,6 +51,7 @@ import io.murmuration.consensus.api.QueueItem;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.lock.LockOwner;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -165,7 +166,9 @@ public final class ManagerActor extends AbstractBehavior<CoordinationCommand> {
             Supplier<CompletionStage<T>> operation,
             ActorRef<StatusReply<T>> replyTo,
             Consumer<CompletionStage<T>> callOff) {
-        getContext().spawnAnonymous(AbandonedAskActor.create(asked(operation), replyTo, callOff));
+        getContext()
+                .spawnAnonymous(
+                        AbandonedAskActor.create(asked(operation), replyTo, callOff), OwnDispatcher.callbackProps());
         return this;
     }
 

@@ -145,7 +145,7 @@ public final class Decommission {
         } else if (refused == null) {
             look();
         } else {
-            groupClient.timing().after(PAUSE, this::look);
+            groupClient.timing().forCallbacks().after(PAUSE, this::look);
         }
     }
 }

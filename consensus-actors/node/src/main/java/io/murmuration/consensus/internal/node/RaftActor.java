@@ -48,6 +48,7 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Recording;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.security.AuditLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -263,11 +264,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         // Writing a large snapshot takes many seconds, for which no transfer may wait.
         Behavior<SnapshotActor.Command> files =
                 SnapshotActor.create(log.snapshots(), settings.heap().defersSnapshots(), self.narrow());
-        snapshotActor = context.spawn(files, "snapshots", Aside.WORK);
+        snapshotActor = context.spawn(files, "snapshots", OwnDispatcher.mailboxOn(Aside.WORK));
         transfers = new SnapshotTransfers(
                 settings.self().replica(),
                 parts.settings().heap().ofSnapshots(),
-                context.spawn(files, "transfers", Aside.WORK),
+                context.spawn(files, "transfers", OwnDispatcher.mailboxOn(Aside.WORK)),
                 this::send);
         try {
             replica = factory.make(log, this);

@@ -55,6 +55,7 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipEvent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -211,14 +212,16 @@ final class ReplicaHost {
 
     private ActorRef<AutopilotActor.Command> startAutopilot(HostedReplica each) {
         ActorRef<CoordinationActor.Command> self = node();
-        return context.spawnAnonymous(AutopilotActor.create(new AutopilotActor.Parts(
-                settings.goal(),
-                storeCalls(),
-                calls(each.name),
-                clusterId,
-                self(each.replica),
-                each.actor,
-                event -> self.tell(new AutopilotPublished(event)))));
+        return context.spawnAnonymous(
+                AutopilotActor.create(new AutopilotActor.Parts(
+                        settings.goal(),
+                        storeCalls(),
+                        calls(each.name),
+                        clusterId,
+                        self(each.replica),
+                        each.actor,
+                        event -> self.tell(new AutopilotPublished(event)))),
+                OwnDispatcher.props());
     }
 
     private void startBackups(ActorRef<RaftActor.Command> store) {
@@ -245,7 +248,7 @@ final class ReplicaHost {
                 timing,
                 store,
                 event -> self.tell(new ReplicaHostCommand.SavedBackup(event)));
-        backups = context.spawnAnonymous(BackupActor.create(parts), Aside.WORK);
+        backups = context.spawnAnonymous(BackupActor.create(parts), OwnDispatcher.mailboxOn(Aside.WORK));
     }
 
     /** Starts a replica of an application's group. */
@@ -319,7 +322,7 @@ final class ReplicaHost {
         ActorRef<RaftActor.Command> actor = context.spawn(
                 RaftActor.create(groupSettings(name, replica), parts, factory),
                 "group-" + name,
-                DispatcherSelector.sameAsParent());
+                OwnDispatcher.mailboxOn(DispatcherSelector.sameAsParent()));
         context.watchWith(actor, new ActorStopped(name));
         HostedReplica each = new HostedReplica(name, opened.replicated(), replica, actor);
         replicas.put(GroupId.of(name), each);

@@ -100,7 +100,7 @@ final class TopicReader {
         if (!(event instanceof WatchEvent.Changed changed)) {
             unwatch();
             reading = true;
-            store.kv().timing().again(RETRY, this::readAgain);
+            store.kv().timing().forCallbacks().again(RETRY, this::readAgain);
             return;
         }
         for (WatchEvent.Change change : changed.changes()) {
@@ -168,7 +168,7 @@ final class TopicReader {
                         accept(position, page);
                     } else {
                         onFailure.accept(GroupClient.reasonOf(failure));
-                        store.kv().timing().again(RETRY, this::readAgain);
+                        store.kv().timing().forCallbacks().again(RETRY, this::readAgain);
                     }
                 });
     }

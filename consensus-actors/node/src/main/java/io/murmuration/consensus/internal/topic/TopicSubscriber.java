@@ -148,7 +148,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         failed(GroupClient.reasonOf(failure));
-                        store.kv().timing().again(TopicReader.RETRY, () -> begin(start));
+                        store.kv().timing().forCallbacks().again(TopicReader.RETRY, () -> begin(start));
                     }
                 });
     }
@@ -220,7 +220,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
                 if (Thread.interrupted()) {
                     // It is not meant for the next message. An executor that was shut down refuses.
                     leave();
-                    store.kv().timing().after(Duration.ZERO, this::schedule);
+                    store.kv().timing().forCallbacks().after(Duration.ZERO, this::schedule);
                     return;
                 }
             }
@@ -247,7 +247,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
                     failures,
                     thrown);
             skipped = failing;
-            store.kv().timing().after(Duration.ZERO, this::schedule);
+            store.kv().timing().forCallbacks().after(Duration.ZERO, this::schedule);
             return;
         }
         Duration wait = pause;
@@ -271,7 +271,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
 
     /** Looks each second whether the listener is still in the call with this number. */
     private void watch(String own, long call, int looks) {
-        store.kv().timing().after(LOOK, () -> {
+        store.kv().timing().forCallbacks().after(LOOK, () -> {
             long now;
             long at;
             synchronized (this) {
@@ -313,7 +313,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     /** Meanwhile a named subscriber looks whether an operator has skipped the message. */
     private void retryAfter(Duration wait, long failing) {
         Duration step = wait.compareTo(LOOK) < 0 || subscriber == null ? wait : LOOK;
-        store.kv().timing().after(step, () -> {
+        store.kv().timing().forCallbacks().after(step, () -> {
             String own = subscriber;
             if (own == null || closed || failures < REPORTED_FROM) {
                 schedule();

@@ -17,6 +17,7 @@ import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.proto.AlarmRequest;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.security.AuditLog;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.key.Subject;
@@ -219,7 +220,7 @@ public final class CallAuthenticator implements Authenticator {
                 reached.complete(null);
             } else if (attempts > 1) {
                 system.scheduler()
-                        .scheduleOnce(LEVEL_PAUSE, () -> askForLevel(reached, attempts - 1), system.executionContext());
+                        .scheduleOnce(LEVEL_PAUSE, () -> askForLevel(reached, attempts - 1), OwnDispatcher.of(system));
             } else {
                 reached.completeExceptionally(new EtcdException(
                         Code.UNAVAILABLE,

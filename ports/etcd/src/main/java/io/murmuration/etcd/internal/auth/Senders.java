@@ -7,6 +7,7 @@ import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.membership.Surroundings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -98,7 +99,7 @@ final class Senders {
     private void tickSoon() {
         if (!ticks && !senders.isEmpty()) {
             ticks = true;
-            var unused = system.scheduler().scheduleOnce(TICK, this::tick, system.executionContext());
+            var unused = system.scheduler().scheduleOnce(TICK, this::tick, OwnDispatcher.of(system));
         }
     }
 

@@ -7,6 +7,7 @@ import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.proto.Member;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MembershipView;
 import java.net.InetAddress;
@@ -57,7 +58,7 @@ public final class ClientUrl {
      */
     public static void publish(ActorSystem<?> system, Headers headers, InetSocketAddress port, String stated) {
         ClientUrl url = new ClientUrl(system, headers, port, stated);
-        url.coordination.listen(url::changed, system.executionContext());
+        url.coordination.listen(url::changed, OwnDispatcher.of(system));
     }
 
     private synchronized void changed(CoordinationEvent event) {

@@ -11,6 +11,7 @@ import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.etcd.internal.proto.ResponseHeader;
 import io.murmuration.etcd.internal.proto.SnapshotResponse;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ final class SnapshotSender {
         if (made && unsent.isEmpty()) {
             call.end();
         } else if (call.isFull()) {
-            stall = system.scheduler().scheduleOnce(STALL, () -> call.execute(this::giveUp), system.executionContext());
+            stall = system.scheduler().scheduleOnce(STALL, () -> call.execute(this::giveUp), OwnDispatcher.of(system));
         } else if (!making) {
             making = true;
             // The state machine of an application may block while it makes a part.
