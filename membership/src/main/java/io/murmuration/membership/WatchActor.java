@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
@@ -16,10 +17,14 @@ import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +33,15 @@ import org.jspecify.annotations.Nullable;
  * Requests and reports are repeated until they are confirmed, since messages between nodes may be
  * lost. The end of the other node itself is seen in the view.
  *
+ * <p>A report could overtake the last messages of the actor, so a {@link FlushActor} runs first.
+ *
  * <p>A watch between two nodes is identified by the watching node's id and a number that it chose.
  */
 final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
     /** The messages that the actor accepts. */
-    sealed interface Command permits Watch, Unwatch, Updated, Resend, Request, Accepted, Withdrawn, Stopped, Seen {}
+    sealed interface Command
+            permits Watch, Unwatch, Updated, Resend, Request, Accepted, Withdrawn, Stopped, Seen, Flushed {}
 
     /** Notifies {@code watcher} when {@code subject} has terminated. */
     record Watch<T>(ActorRef<?> subject, ActorRef<T> watcher, T notice) implements Command {
@@ -69,6 +77,9 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     /** The watching node has received {@link Stopped}. */
     record Seen(NodeId from, long number) implements Command, WireMessage {}
 
+    /** The node of {@code requester} has what this node had sent before {@code watches} ended. */
+    record Flushed(ActorRef<Command> requester, List<Served> watches) implements Command {}
+
     /**
      * The limit of watches for other nodes. Requests beyond it are ignored, and their senders
      * repeat them.
@@ -100,13 +111,19 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         }
     }
 
-    private record Served(NodeId from, long number) {}
+    record Served(NodeId from, long number) {}
+
+    private enum Stage {
+        WATCHED,
+        STOPPED,
+        REPORTED
+    }
 
     /** A watch for another node. */
     private static final class Serving {
         final ActorRef<?> subject;
         final ActorRef<Command> requester;
-        boolean stopped;
+        Stage stage = Stage.WATCHED;
 
         Serving(ActorRef<?> subject, ActorRef<Command> requester) {
             this.subject = subject;
@@ -129,6 +146,10 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     private final Map<Long, Watching> byNumber = new LinkedHashMap<>();
     private final Map<Served, Serving> serving = new LinkedHashMap<>();
     private final Map<ActorRef<?>, Integer> uses = new LinkedHashMap<>();
+
+    /** The requesters for which a flush runs. */
+    private final Set<ActorRef<Command>> flushing = new HashSet<>();
+
     private long numbers;
 
     /** The view after the last update, or null before the first. */
@@ -153,6 +174,7 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 .onMessage(Withdrawn.class, this::onWithdrawn)
                 .onMessage(Stopped.class, this::onStopped)
                 .onMessage(Seen.class, this::onSeen)
+                .onMessage(Flushed.class, this::onFlushed)
                 .onSignal(Terminated.class, this::onTerminated)
                 .build();
     }
@@ -247,12 +269,46 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
                 end(watch, true);
             }
         }
+        Set<ActorRef<Command>> requesters = new LinkedHashSet<>();
+        for (Serving each : serving.values()) {
+            if (each.subject.equals(ref) && each.stage == Stage.WATCHED) {
+                each.stage = Stage.STOPPED;
+                requesters.add(each.requester);
+            }
+        }
+        requesters.forEach(this::flush);
+        return this;
+    }
+
+    /** One flush runs for a node at a time. Subjects that stop meanwhile share the next one. */
+    private void flush(ActorRef<Command> requester) {
+        if (flushing.contains(requester)) {
+            return;
+        }
+        List<Served> stopped = new ArrayList<>();
         serving.forEach((served, each) -> {
-            if (each.subject.equals(ref) && !each.stopped) {
-                each.stopped = true;
-                tellStopped(served, each);
+            if (each.stage == Stage.STOPPED && each.requester.equals(requester)) {
+                stopped.add(served);
             }
         });
+        if (!stopped.isEmpty()) {
+            flushing.add(requester);
+            ActorRef<Object> flush = getContext()
+                    .spawnAnonymous(FlushActor.create(requester.path().address()), OwnDispatcher.props());
+            getContext().watchWith(flush, new Flushed(requester, stopped));
+        }
+    }
+
+    private Behavior<Command> onFlushed(Flushed flushed) {
+        for (Served served : flushed.watches()) {
+            Serving each = serving.get(served);
+            if (each != null && each.stage == Stage.STOPPED) {
+                each.stage = Stage.REPORTED;
+                tellStopped(served, each);
+            }
+        }
+        flushing.remove(flushed.requester());
+        flush(flushed.requester());
         return this;
     }
 
@@ -323,9 +379,9 @@ final class WatchActor extends AbstractBehavior<WatchActor.Command> {
         serving.forEach((served, each) -> {
             boolean live =
                     view.member(served.from().name()).filter(Member::isLive).isPresent();
-            if (each.stopped && live) {
+            if (each.stage == Stage.REPORTED && live) {
                 tellStopped(served, each);
-            } else if (each.stopped) {
+            } else if (each.stage == Stage.REPORTED) {
                 resendLater();
             }
         });
