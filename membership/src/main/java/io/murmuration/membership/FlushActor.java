@@ -15,7 +15,7 @@ import java.time.Duration;
 
 /**
  * Stops when the messages that this node has sent to another one are in their mailboxes there.
- * Artery keeps the order for one recipient only, as it spreads recipients over lanes. Its own flush,
+ * Artery keeps the order for one recipient only, as it spreads recipients over lanes. Its flush,
  * which Akka sends before {@code Terminated}, passes through all lanes, and each acknowledges it.
  * The other node needs nothing but Artery for that.
  *

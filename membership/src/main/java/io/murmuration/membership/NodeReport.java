@@ -4,6 +4,7 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.swim.Swim;
 import io.murmuration.membership.swim.SwimStats;
 import io.murmuration.membership.transport.TransportCounters;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,6 +59,26 @@ final class NodeReport {
                         member, core.phiOf(member.name(), nowNanos), core.observersOf(member.name())));
             }
         }
-        return details;
+        return new Details(details);
+    }
+
+    /** A reply to an actor. Akka's {@code serialize-messages} would drop a list of the JDK. */
+    private static final class Details extends AbstractList<MemberDetails> {
+
+        private final List<MemberDetails> members;
+
+        Details(List<MemberDetails> members) {
+            this.members = members;
+        }
+
+        @Override
+        public MemberDetails get(int index) {
+            return members.get(index);
+        }
+
+        @Override
+        public int size() {
+            return members.size();
+        }
     }
 }

@@ -35,7 +35,7 @@ public final class Candidacy implements AutoCloseable {
     private final AtomicLong proclaimed = new AtomicLong();
     private volatile boolean hasWithdrawn;
 
-    /** @param callbacks completes the futures, which keeps the application off the actor's thread */
+    /** @param callbacks completes the futures, to keep the application off the actor's thread */
     Candidacy(ActorRef<Object> actor, CompletionStage<Void> ended, Executor callbacks) {
         this.actor = actor;
         this.callbacks = callbacks;

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
-@MurmurationTest(nodes = 1)
+// The messages of the library must pass Akka's check, too.
+@MurmurationTest(nodes = 1, config = "akka.actor.serialize-messages = on")
 class ConfigManagerTest {
 
     private static <T> T ask(Cluster cluster, Function<ActorRef<StatusReply<T>>, ConfigCommand> question) {
