@@ -184,11 +184,13 @@ class BusyActorsTest {
         node.leave();
 
         LockEntry slot = holder(WorkerNames.slots("outliving") + 0);
-        assertThat(List.of(slot, holder(WorkerNames.singleton("stubborn"))))
+        LockEntry singleton = holder(WorkerNames.singleton("stubborn"));
+        assertThat(List.of(slot, singleton))
                 .extracting(LockEntry::priority)
                 .containsOnly(WorkerLocation.STAND_IN);
         fromOther.tell("the next one");
         get(other.coordination.leases().revoke(slot.session()));
+        get(other.coordination.leases().revoke(singleton.session()));
         assertThat(List.of(next(), next())).containsExactlyInAnyOrder("starts at other", "the next one at other");
     }
 

@@ -230,6 +230,11 @@ public final class SocketTransport implements Transport {
         return shared.counts.connectionsLost;
     }
 
+    /** Returns the settings with which it was opened. */
+    public SocketSettings settings() {
+        return shared.settings;
+    }
+
     /** Returns the counters since the transport was opened. */
     public TransportStats stats() {
         shared.counts.incoming = incoming.size();

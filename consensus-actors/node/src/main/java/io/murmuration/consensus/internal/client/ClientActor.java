@@ -24,11 +24,13 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
+import io.murmuration.consensus.transport.SocketTransport;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Handshake;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.member.NodeId;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +66,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                     Run,
                     AsUser,
                     Forget,
+                    Detach,
                     Answers,
                     Lost,
                     Release,
@@ -114,6 +118,15 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     /** Ends the sessions of a user, who has made no requests for a while. */
     public record Forget() implements Command {}
+
+    /**
+     * Leaves the end of a session to the caller: {@link Release} spares it.
+     *
+     * @param client a new one that outlasts this node, which the caller must close; empty if the
+     *     transport has no sockets of its own
+     */
+    public record Detach(long group, long session, CompletableFuture<Optional<DetachedClient>> client)
+            implements Command {}
 
     /** Updates the endpoints of replicas. */
     public record Endpoints(List<String> known) implements Command {}
@@ -213,6 +226,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private LostMajority lostMajority = new LostMajority(0, "");
     private long clusterId;
     private long process;
+    private long spared;
     private boolean stopping;
     private long nextTickNanos;
 
@@ -280,8 +294,30 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
             acting = null;
         } else if (command instanceof Forget) {
             forget();
+        } else if (command instanceof Detach detach) {
+            detach(detach);
         } else {
             throw new IllegalArgumentException("unexpected command of a caller: " + command);
+        }
+    }
+
+    private void detach(Detach detach) {
+        spared = detach.session();
+        if (!(transport instanceof SocketTransport sockets)) {
+            detach.client().complete(Optional.empty());
+            return;
+        }
+        DetachedClient.Origin origin = new DetachedClient.Origin(
+                settings,
+                sockets.settings(),
+                detach.group(),
+                clusterId,
+                endpoints,
+                runtime.seeds().getAsLong());
+        try {
+            detach.client().complete(Optional.of(DetachedClient.start(origin)));
+        } catch (UncheckedIOException noSelector) {
+            detach.client().completeExceptionally(noSelector);
         }
     }
 
@@ -634,12 +670,15 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         }
 
         /**
-         * Ends all sessions. Each future is completed when a session has ended, or the request for
-         * that has failed.
+         * Ends all sessions but the spared one. Each future is completed when a session has ended,
+         * or the request for that has failed.
          */
         List<CompletableFuture<Response>> release(long within, long now) {
             List<CompletableFuture<Response>> answers = new ArrayList<>();
             for (long session : core.sessions()) {
+                if (session == spared) {
+                    continue;
+                }
                 CompletableFuture<Response> answer = new CompletableFuture<>();
                 call(
                         new Call(

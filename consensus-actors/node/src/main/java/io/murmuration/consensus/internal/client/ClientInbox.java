@@ -120,6 +120,8 @@ public final class ClientInbox implements Consumer<ClientActor.Command> {
             call.answer().completeExceptionally(ClientActor.stopping());
         } else if (command instanceof ClientActor.OpenSession open) {
             open.answer().completeExceptionally(ClientActor.stopping());
+        } else if (command instanceof ClientActor.Detach detach) {
+            detach.client().completeExceptionally(ClientActor.stopping());
         } else if (command instanceof ClientActor.Watch watch) {
             watch.handle().hear(List.of(new WatchEvent.Ended("this node is shutting down")));
         } else if (command instanceof ClientActor.Run run) {

@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Signal;
 import io.murmuration.consensus.internal.client.RunningCode;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -61,6 +62,13 @@ final class BusyThreads {
                 return State.INTERRUPTED;
             });
         }
+    }
+
+    /** Returns the threads that run such code now, except those that wait for this node's end. */
+    List<Thread> threads() {
+        return threads.keySet().stream()
+                .filter(thread -> !RunningCode.endsThisNode(thread))
+                .toList();
     }
 
     /** Returns how many of them wait for the end of this node, which must not wait for them. */

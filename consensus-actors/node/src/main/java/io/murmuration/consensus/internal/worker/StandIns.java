@@ -1,74 +1,122 @@
 package io.murmuration.consensus.internal.worker;
 
-import io.murmuration.consensus.Election;
-import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Leases;
-import io.murmuration.consensus.api.Acquire;
-import io.murmuration.consensus.api.LockSpace;
+import io.murmuration.consensus.Session;
+import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.client.ClientFuture;
+import io.murmuration.consensus.internal.client.DetachedClient;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.election.LeaderElector;
-import io.murmuration.consensus.internal.lock.ElectionWatch;
-import io.murmuration.consensus.lock.LockEntry;
-import io.murmuration.consensus.lock.LockKey;
-import io.murmuration.consensus.lock.LockMessages;
-import io.murmuration.consensus.worker.WorkerLocation;
+import io.murmuration.consensus.session.SessionState;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other nodes from starting the actors that this node could not stop. Its session ends with
- * the node, but their threads end only with the process. So the node enters a candidate that runs
- * nothing into each of their elections. That candidate leads next, until its lease expires.
+ * the node, but their threads go on. So each of their workers gets a {@link StandIn}, which a
+ * {@link DetachedClient} renews. That client also renews the node's session until all stand-ins are
+ * in their queues, and only then ends it. So no other candidate leads in between.
+ *
+ * <p>A node that reaches the store without sockets can detach no client. Its own client enters the
+ * stand-ins, whose leases then expire.
  */
 final class StandIns {
 
     /** Akka's shutdown waits 10 s for such an actor, and some seconds for the cluster. */
     static final Duration TIME = Duration.ofSeconds(20);
 
-    private final LeaderElector.Context context;
+    /** After SIGTERM, successors wait for the end of the process and then for this time. */
+    private static final Duration LEAST_TTL = Duration.ofSeconds(10);
 
-    StandIns(LeaderElector.Context context) {
-        this.context = context;
+    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Logger LOG = LoggerFactory.getLogger(StandIns.class);
+
+    private final Session session;
+    private final @Nullable DetachedClient detached;
+    private final GroupClient store;
+    private final List<StandIn> standIns;
+    private final CompletableFuture<Void> sessionEnded = new CompletableFuture<>();
+    private CompletableFuture<?> renewal = CompletableFuture.completedFuture(null);
+    private boolean ending;
+
+    private StandIns(
+            GroupClient ofNode,
+            Session session,
+            @Nullable DetachedClient detached,
+            List<WorkerRuns> stuck,
+            CompletionStage<?> systemEnded) {
+        this.session = session;
+        this.detached = detached;
+        Duration ttl = detached == null ? TIME : Collections.max(List.of(LEAST_TTL, session.ttl()));
+        store = detached == null ? ofNode : detached.requests(ttl);
+        StandIn.Plan plan = new StandIn.Plan(store, session, ttl, systemEnded.toCompletableFuture());
+        standIns = stuck.stream().map(runs -> new StandIn(plan, runs)).toList();
     }
 
-    /** Adds a stand-in to each election of these workers that this node still leads. */
-    CompletionStage<Void> add(List<String> workers) {
-        return context.sessions()
-                .get()
-                .thenCompose(session -> new Leases(context.store())
-                        .grant(TIME)
-                        .thenCompose(lease -> all(workers.stream()
-                                .map(worker -> add(worker, session.id(), lease))
-                                .toList())));
+    /**
+     * Keeps the places that this node has in the elections of these workers.
+     *
+     * @return completed when the stand-ins have taken over. The node need not wait for that
+     */
+    static CompletionStage<Void> begin(
+            LeaderElector.Context context, List<WorkerRuns> stuck, CompletionStage<?> systemEnded) {
+        GroupClient store = context.store();
+        CompletionStage<Void> begun = context.sessions().get().thenCompose(session -> {
+            CompletableFuture<Optional<DetachedClient>> client = new ClientFuture<>();
+            store.client().accept(new ClientActor.Detach(store.group(), session.id(), client));
+            return client.thenCompose(
+                    detached -> new StandIns(store, session, detached.orElse(null), stuck, systemEnded).start());
+        });
+        return begun.exceptionally(failure -> {
+            LOG.error(
+                    "actors outlive this node, and successors may run beside them: workers={} reason={}",
+                    stuck.stream().map(runs -> runs.stats().name()).toList(),
+                    GroupClient.reasonOf(failure).getMessage());
+            return null;
+        });
     }
 
-    private CompletionStage<Void> add(String worker, long session, long lease) {
-        Kv kv = new Kv(context.store());
-        return all(List.of(
-                        Election.prefix(WorkerNames.singleton(worker)),
-                        LockKey.queue(LockSpace.ELECTIONS, WorkerNames.slots(worker)))
-                .stream()
-                .map(prefix -> ElectionWatch.once(kv, prefix)
-                        .thenCompose(queues -> all(queues.stream()
-                                .filter(entry -> entry.isHeld() && entry.session() == session)
-                                .map(entry -> standIn(entry, lease))
-                                .toList())))
-                .toList());
+    private CompletionStage<Void> start() {
+        if (detached == null) {
+            LOG.warn(
+                    "actors outlive this node, and overlap with their successors unless they end in time:"
+                            + " workers={} time={} advice=\"with murmuration.consensus.transport = sockets they"
+                            + " keep their places\"",
+                    standIns.stream().map(StandIn::worker).toList(),
+                    TIME);
+            look();
+        } else {
+            detached.after(Duration.ZERO, this::look);
+        }
+        return sessionEnded;
     }
 
-    /** It has the holder's value, since older nodes take it for the worker. */
-    private CompletionStage<Void> standIn(LockEntry holder, long lease) {
-        Acquire request = Acquire.candidate(
-                        holder.names().get(0), WorkerLocation.STAND_IN, holder.value(), lease, holder.owner())
-                .from(holder.node());
-        return context.store()
-                .command(() -> LockMessages.encode(request), LockMessages::decode)
-                .thenAccept(grant -> {});
-    }
-
-    private static CompletionStage<Void> all(List<CompletionStage<Void>> steps) {
-        return CompletableFuture.allOf(
-                steps.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
+    private void look() {
+        if (detached == null && session.state() == SessionState.LOST) {
+            sessionEnded.complete(null);
+            return;
+        }
+        standIns.forEach(StandIn::look);
+        if (!ending && standIns.stream().allMatch(StandIn::hasEntered)) {
+            ending = true;
+            // The node's client, if it still runs, invalidates the guards at once.
+            session.close();
+            // If this fails, the session has ended or will expire.
+            new Leases(store).revoke(session.id()).whenComplete((done, failure) -> sessionEnded.complete(null));
+        } else if (!ending && renewal.isDone()) {
+            renewal = new Leases(store).keepAlive(session.id()).toCompletableFuture();
+        }
+        if (!sessionEnded.isDone() || !standIns.stream().allMatch(StandIn::isOver)) {
+            store.timing().after(LOOK, this::look);
+        } else if (detached != null) {
+            detached.close();
+        }
     }
 }

@@ -512,22 +512,14 @@ public final class Workers {
 
     /** Holds back the successors of actors that still run, as this node's sessions end now. */
     public CompletionStage<Done> holdBack() {
-        List<String> stuck = allRuns().stream()
-                .filter(each -> each.awaited() > 0)
-                .map(each -> each.stats().name())
-                .toList();
+        List<WorkerRuns> stuck =
+                allRuns().stream().filter(each -> each.awaited() > 0).toList();
         if (stuck.isEmpty() || !stopping) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
-        return within(STANDING_IN, new StandIns(electionContext).add(stuck).toCompletableFuture())
-                .handle((done, failure) -> {
-                    LOG.warn(
-                            "actors are still in a message, and overlap with their successors unless this"
-                                    + " process ends first: workers={} successors={}",
-                            stuck,
-                            failure == null ? "in " + StandIns.TIME.toSeconds() + " s" : "at once (" + failure + ")");
-                    return Done.getInstance();
-                });
+        CompletionStage<Void> begun = StandIns.begin(electionContext, stuck, system.getWhenTerminated());
+        // With a slow store they go on without this node.
+        return within(STANDING_IN, begun.toCompletableFuture().copy()).handle((done, late) -> Done.getInstance());
     }
 
     private Timing timing() {

@@ -1,0 +1,204 @@
+package io.murmuration.consensus.internal.client;
+
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.client.ClientCore;
+import io.murmuration.consensus.client.ClientEffects;
+import io.murmuration.consensus.client.ClientSettings;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.session.SessionState;
+import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.consensus.transport.SocketSettings;
+import io.murmuration.consensus.transport.SocketTransport;
+import io.murmuration.consensus.transport.Transport;
+import io.murmuration.consensus.wire.Packet;
+import io.murmuration.security.internal.Daemons;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of one group that needs no actor system, and so can outlast its node. It has one daemon
+ * thread, and sockets with the keys of the node. It follows the replicas when they change. It has
+ * neither sessions nor watches. Its futures are completed, and its timers run, on its thread.
+ */
+public final class DetachedClient implements Timing, AutoCloseable {
+
+    /** What the client takes over from that of the node. */
+    record Origin(
+            ClientSettings settings,
+            SocketSettings sockets,
+            long group,
+            long clusterId,
+            List<String> endpoints,
+            long seed) {}
+
+    private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
+    private static final Duration FOLLOW = Duration.ofSeconds(1);
+
+    private final Origin origin;
+    private final EventLoop loop = EventLoop.start(Daemons.named("murmuration-detached-client"), 0);
+    private final Map<Long, CompletableFuture<Response>> calls = new HashMap<>();
+    private final Wire wire = new Wire();
+    private final ClientCore core;
+    private @Nullable Transport transport;
+    private boolean ticking;
+
+    private DetachedClient(Origin origin) {
+        this.origin = origin;
+        core = new ClientCore(origin.settings(), wire, origin.seed(), System.nanoTime());
+    }
+
+    static DetachedClient start(Origin origin) {
+        DetachedClient client = new DetachedClient(origin);
+        client.loop.execute(() -> {
+            client.core.endpoints(origin.endpoints(), client.nowNanos());
+            client.follow();
+        });
+        return client;
+    }
+
+    /** Returns the way to send requests that have this deadline. */
+    public GroupClient requests(Duration deadline) {
+        return new GroupClient(
+                origin.group(), command -> loop.execute(() -> call((ClientActor.Call) command)), deadline, this);
+    }
+
+    private void call(ClientActor.Call call) {
+        long now = nowNanos();
+        calls.put(call.ask().on(core, now + call.withinNanos(), now), call.answer());
+        if (!ticking) {
+            tick();
+        }
+    }
+
+    private void tick() {
+        core.tick(nowNanos());
+        ticking = !calls.isEmpty();
+        if (ticking) {
+            loop.schedule(TICK_NANOS, this::tick);
+        }
+    }
+
+    private void follow() {
+        CompletionStage<Response> status = requests(FOLLOW.multipliedBy(5))
+                .ask((client, deadline, now) -> client.ask(Request.DescribeGroup::new, deadline, now));
+        status.whenComplete((response, failure) -> {
+            if (response instanceof Response.Group group) {
+                Set<String> endpoints = new LinkedHashSet<>();
+                group.status()
+                        .replicas()
+                        .forEach(each -> endpoints.add(each.address().endpoint()));
+                endpoints.addAll(origin.endpoints());
+                endpoints.remove("");
+                core.endpoints(List.copyOf(endpoints), nowNanos());
+            }
+            after(FOLLOW, this::follow);
+        });
+    }
+
+    @Override
+    public long nowNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Runnable after(Duration delay, Runnable work) {
+        AtomicBoolean cancelled = new AtomicBoolean();
+        loop.execute(() -> loop.schedule(Timing.bounded(delay).toNanos(), () -> {
+            if (!cancelled.get()) {
+                work.run();
+            }
+        }));
+        return () -> cancelled.set(true);
+    }
+
+    @Override
+    public Runnable again(Duration most, Runnable work) {
+        return after(Duration.ofNanos(ThreadLocalRandom.current().nextLong(most.toNanos()) + 1), work);
+    }
+
+    /** Closes the sockets and ends the thread. Requests that are under way get no answer. */
+    @Override
+    public void close() {
+        loop.execute(() -> {
+            if (transport != null) {
+                transport.close();
+            }
+            loop.shutdown();
+        });
+    }
+
+    /** Connects the core and the transport. */
+    private final class Wire implements ClientEffects, Transport.Receiver {
+
+        @Override
+        public void send(String endpoint, Request request) {
+            if (transport == null) {
+                transport = SocketTransport.dialling(origin.sockets(), this);
+                transport.identify(origin.clusterId());
+            }
+            transport.send(endpoint, new Packet.Ask(origin.group(), request));
+        }
+
+        // The callers go on in a later task, since effects must not call the core.
+        @Override
+        public void completed(long call, Response response) {
+            loop.execute(() -> take(call).complete(response));
+        }
+
+        @Override
+        public void failed(long call, CoordinationException why) {
+            loop.execute(() -> take(call).completeExceptionally(why));
+        }
+
+        private CompletableFuture<Response> take(long call) {
+            return Objects.requireNonNull(calls.remove(call));
+        }
+
+        @Override
+        public void session(long session, SessionState state) {
+            // This client has no sessions.
+        }
+
+        @Override
+        public void watched(long watch, List<WatchEvent> events) {
+            // This client has no watches.
+        }
+
+        @Override
+        public void answered(String endpoint, List<Packet> packets) {
+            for (Packet packet : packets) {
+                if (packet instanceof Packet.Answer answer) {
+                    core.response(endpoint, answer.response(), nowNanos());
+                }
+            }
+        }
+
+        @Override
+        public void unreachable(String endpoint, boolean refused, String why) {
+            // The endpoint may have executed the requests before its process ended.
+            core.lost(endpoint, false, why, nowNanos());
+        }
+
+        @Override
+        public void received(long connection, List<Packet> packets) {
+            // A client accepts no connections.
+        }
+
+        @Override
+        public void closed(long connection) {
+            // A client accepts no connections.
+        }
+    }
+}
