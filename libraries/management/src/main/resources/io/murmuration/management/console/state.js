@@ -73,7 +73,9 @@ export class Entities {
     const {self, types, here} = await get('/entities', {id});
     this.types.show(count(types.reduce((sum, type) => sum + type.slots, 0), 'slot'), types.map((type) => {
       const [level, word] = !type.in_use ? ['quiet', 'not in use']
-        : type.unplaced ? ['bad', `${count(type.unplaced, 'slot')} without a node`] : ['ok', 'all slots run'];
+        : type.unplaced ? ['bad', `${count(type.unplaced, 'slot')} without a node`]
+        : type.outlived ? ['bad', `held by an actor that outlived ${type.outlived.map(({node}) => node).join(', ')}`]
+        : ['ok', 'all slots run'];
       const values = [type.name, type.kind, type.slots, word,
         type.nodes.map((each) => `${each.node}: ${each.slots.toLocaleString('en')}`).join(', ')];
       return {key: type.name, values, cells: () => values.with(3, state(level, word))};

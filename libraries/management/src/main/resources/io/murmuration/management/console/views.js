@@ -219,7 +219,8 @@ export class Elections {
           other.priority - one.priority || one.ticket - other.ticket);
       return {
         key: name,
-        values: [name.replace(/^_singleton\//, 'worker '), leader?.node ?? 'nobody', leader?.epoch,
+        values: [name.replace(/^_singleton\//, 'worker '),
+          leader?.outlived ? `an actor that outlived ${leader.node}` : leader?.node ?? 'nobody', leader?.epoch,
           leader ? duration(Date.now() - leader.since_ms) : '', next.map((each) => each.node).join(', ')],
       };
     }));

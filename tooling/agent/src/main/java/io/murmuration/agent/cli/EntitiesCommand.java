@@ -42,6 +42,14 @@ final class EntitiesCommand extends NodeCommandOptions {
             return ExitCode.FAILED;
         }
         print(answer, id == null ? EntitiesCommand::tables : EntitiesCommand::places);
+        for (JsonNode type : answer.path("types")) {
+            for (JsonNode place : type.path("outlived")) {
+                note(SingletonCommand.outlived(
+                        "a slot of '" + type.path("name").asText() + "'",
+                        place.path("node").asText(),
+                        place.path("lease").asText()));
+            }
+        }
         for (JsonNode type : answer.path("here")) {
             if (!type.path("refusal").asText().isEmpty()) {
                 note(answer.path("self").asText() + " is refused: "

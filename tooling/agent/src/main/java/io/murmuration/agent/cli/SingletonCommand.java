@@ -32,6 +32,13 @@ final class SingletonCommand implements Runnable {
                 spec.commandLine(), "no subcommand given: `murmuration singleton --help` lists them");
     }
 
+    /** Says that a place is kept for an actor of a node that has stopped, and how to free it. */
+    static String outlived(String place, String node, String lease) {
+        return place + " is held by an actor that outlived node " + node
+                + ": end that process, or let a successor run beside the actor with `murmuration lease revoke "
+                + lease + "`";
+    }
+
     /** Moves a worker. */
     @Command(
             name = "move",
@@ -69,6 +76,15 @@ final class SingletonCommand implements Runnable {
             JsonNode elections = client.ask("GET", "/elections");
             Set<String> hidden = all || json() ? Set.of() : typesOfEntities(client);
             print(elections, answer -> table(answer, hidden));
+            for (JsonNode entry : elections.path("elections")) {
+                if (entry.path("outlived").asBoolean()) {
+                    String name = worker(entry.path("name").asText(), Set.of());
+                    note(outlived(
+                            "'" + name + "'",
+                            entry.path("node").asText(),
+                            entry.path("session").asText()));
+                }
+            }
             if (!hidden.isEmpty()) {
                 note("the slots of entities are left out: see `murmuration entities`, or add --all");
             }

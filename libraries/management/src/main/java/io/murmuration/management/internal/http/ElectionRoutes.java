@@ -109,7 +109,8 @@ final class ElectionRoutes {
                 .put("node", entry.node())
                 .put("session", StoreJson.hex(entry.session()))
                 .put("since_ms", entry.sinceWallMillis())
-                .put("value", entry.value().utf8());
+                .put("value", entry.value().utf8())
+                .put("outlived", OutlivedPlace.of(entry).isPresent());
     }
 
     private static ObjectNode object() {

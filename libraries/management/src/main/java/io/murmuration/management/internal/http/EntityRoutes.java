@@ -49,6 +49,14 @@ final class EntityRoutes {
         ArrayNode nodes = json.putArray("nodes");
         type.shares()
                 .forEach((name, slots) -> nodes.addObject().put("node", name).put("slots", slots));
+        if (!type.outlived().isEmpty()) {
+            ArrayNode outlived = json.putArray("outlived");
+            type.outlived()
+                    .forEach((place, slots) -> outlived.addObject()
+                            .put("node", place.node())
+                            .put("slots", slots)
+                            .put("lease", StoreJson.hex(place.lease())));
+        }
         id.ifPresent(sought -> {
             int slot = Shards.slotOf(Bytes.of(sought), type.slots());
             json.putObject("place").put("id", sought).put("slot", slot).put("node", type.nodeOf(slot));

@@ -10,6 +10,7 @@ import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.store.StoreCodec;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -35,6 +36,7 @@ final class SlotPlaces {
     private final boolean hasEntities;
     private final int slots;
     private final SortedMap<String, BitSet> nodes = new TreeMap<>();
+    private final Map<OutlivedPlace, Integer> outlived = new LinkedHashMap<>();
     private boolean inUse;
 
     private SlotPlaces(String name, boolean hasEntities, int slots) {
@@ -94,6 +96,7 @@ final class SlotPlaces {
                 places.nodes
                         .computeIfAbsent(candidate.node(), none -> new BitSet())
                         .set(slot);
+                OutlivedPlace.of(candidate).ifPresent(place -> places.outlived.merge(place, 1, Integer::sum));
             }
         }
     }
@@ -121,6 +124,11 @@ final class SlotPlaces {
         SortedMap<String, Integer> shares = new TreeMap<>();
         nodes.forEach((node, held) -> shares.put(node, held.cardinality()));
         return shares;
+    }
+
+    /** Returns how many slots are kept for the actors that have outlived each node. */
+    Map<OutlivedPlace, Integer> outlived() {
+        return outlived;
     }
 
     /** Returns the node that runs a slot; empty if none does. */

@@ -3,9 +3,12 @@ package io.murmuration.management.internal.http;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.job.JobHistory;
+import io.murmuration.consensus.lock.LockEntry;
+import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.catalog.SiteState;
 import java.io.IOException;
@@ -21,9 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Finds the work that does not get done: slots that run nowhere, types of entities that are
- * refused, jobs that fail, subscribers that are stuck, services without an instance, and old copies
- * of sites. It reads the store on a thread of its own, and only when it is asked.
+ * Finds the work that does not get done: slots that run nowhere, actors that outlived their node,
+ * types of entities that are refused, jobs that fail, subscribers that are stuck, services without
+ * an instance, and old copies of sites. It reads the store on a thread of its own, and only when it
+ * is asked.
  */
 final class StuckWork {
 
@@ -99,6 +103,7 @@ final class StuckWork {
                 kinds.get(2).clear();
                 addSubscribers(store, kinds.get(2));
             }
+            addSingletons(store, kinds.get(0));
             addRefusals(store, kinds.get(0));
             addJobs(store, kinds.get(3));
             // Few are shown, so the first of each kind comes before the rest.
@@ -124,6 +129,7 @@ final class StuckWork {
         Map<String, BitSet> now = new TreeMap<>();
         boolean mayMove = false;
         for (SlotPlaces type : SlotPlaces.read(store, store, "")) {
+            type.outlived().keySet().forEach(place -> found.add(outlived("A slot of ", type.name(), place)));
             BitSet slots = type.unplaced();
             if (!type.isInUse() || slots.isEmpty()) {
                 continue;
@@ -142,6 +148,26 @@ final class StuckWork {
         }
         unplaced = now;
         return mayMove;
+    }
+
+    private static void addSingletons(ClusterStore store, List<Trouble> found)
+            throws IOException, InterruptedException {
+        Pages.of(store, KeyRange.prefix(LockKey.queue(LockSpace.ELECTIONS, OutlivedPlace.SINGLETONS)))
+                .forEach(entry -> {
+                    LockKey key = LockKey.of(entry.key());
+                    if (key != null) {
+                        String worker = key.name().substring(OutlivedPlace.SINGLETONS.length());
+                        OutlivedPlace.of(LockEntry.of(entry))
+                                .ifPresent(place -> found.add(outlived("The worker ", worker, place)));
+                    }
+                });
+    }
+
+    private static Trouble outlived(String kind, String name, OutlivedPlace place) {
+        return new Trouble(
+                kind + name + " is held by an actor that outlived node " + place.node() + ".",
+                "End the process of " + place.node() + ", whose log names the thread. To let a successor of " + name
+                        + " run beside that actor: murmuration lease revoke " + StoreJson.hex(place.lease()));
     }
 
     /** Only the node that is refused knows it. */
