@@ -115,7 +115,10 @@ public final class MemoryPort {
 
         /** Lets time pass until the response with this index has come. */
         public R await(int index) {
-            cluster.await("response " + index, () -> responses.size() > index);
+            cluster.await("response " + index, () -> responses.size() > index || ended.isDone());
+            if (responses.size() <= index) {
+                throw new AssertionError("the call has ended before response " + index, ended.join());
+            }
             return responses.get(index);
         }
 

@@ -367,7 +367,9 @@ public final class TransientBackups implements BackupPlace {
 
     private List<String> clusters() throws IOException {
         try (InputStream in = Files.newInputStream(folder.resolve(names.clusters()))) {
-            String text = new String(in.readNBytes(16 * CLUSTERS_KEPT), StandardCharsets.US_ASCII);
+            // The stream of Java 21 seeks in readNBytes without a buffer, which a pipe refuses.
+            byte[] bytes = new byte[16 * CLUSTERS_KEPT];
+            String text = new String(bytes, 0, in.readNBytes(bytes, 0, bytes.length), StandardCharsets.US_ASCII);
             return new ArrayList<>(
                     text.lines().filter(line -> line.matches("[0-9a-f]{1,8}")).toList());
         } catch (NoSuchFileException none) {
