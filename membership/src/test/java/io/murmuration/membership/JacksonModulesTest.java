@@ -54,7 +54,7 @@ class JacksonModulesTest {
             List<String> modules =
                     ConfigFactory.load(jars(reversed)).getStringList(ROOT + binding + ".jackson-modules");
 
-            assertThat(modules).hasSize(7).contains(OptionalScalaModule.class.getName());
+            assertThat(modules).hasSize(8).contains(OptionalScalaModule.class.getName());
             for (String module : modules) {
                 assertThat(Class.forName(module)).isNotNull();
             }

@@ -107,7 +107,7 @@ public final class Coordination implements Extension {
     private final RecipeClient locks;
     private final String name;
     private final ActorSystem<?> system;
-    private final Workers workers;
+    final Workers workers;
     private final RunningCode code;
     private final NodeTopics topics;
     private final PermitCounts permits;
@@ -252,6 +252,7 @@ public final class Coordination implements Extension {
                 CoordinatedShutdown.PhaseClusterShutdown(),
                 "murmuration-hand-over",
                 this::handOver);
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "murmuration-links", workers::endLinks);
     }
 
     /** Goes on waiting for the handover and the last backup, but no longer for running code. */
@@ -341,7 +342,7 @@ public final class Coordination implements Extension {
      * @return completed when the code has returned, or after {@code patience}
      */
     public CompletionStage<Done> stopWorkers(Duration patience) {
-        return workers.stop(Workers.Limits.within(patience), patience);
+        return workers.forApplication(workers.stop(Workers.Limits.within(patience), patience));
     }
 
     /**
@@ -829,14 +830,14 @@ public final class Coordination implements Extension {
      * may run the worker or that sends it messages.
      *
      * <p>The proxy sends each message to the node that runs the worker, and buffers some while no
-     * node does. Every call returns the same proxy. Messages are delivered at most once. A message
-     * that is forwarded because the worker has moved may arrive after a later one.
+     * node does. Every call returns the same proxy. Each message is handled once and in order, or
+     * is reported to the worker's listener on this node.
      *
      * @throws IllegalArgumentException if this node has described a worker of this name
      *     differently. If another node has, the worker's listener is told, and messages are dropped
      */
     public <M> ActorRef<M> singleton(SingletonWorker<M> worker) {
-        return workers.singleton(worker);
+        return workers.singleton(worker.described());
     }
 
     /**
@@ -847,7 +848,7 @@ public final class Coordination implements Extension {
      * @param worker the name of a worker that {@link #singleton} runs
      */
     public CompletionStage<Boolean> handOver(String worker) {
-        return workers.resign(WorkerNames.singleton(worker), "handed over on request");
+        return workers.forApplication(workers.resign(WorkerNames.singleton(worker), "handed over on request"));
     }
 
     /**
@@ -859,7 +860,7 @@ public final class Coordination implements Extension {
      * @throws IllegalArgumentException if this node has described a worker of this name differently
      */
     public <M> Shards<M> sharded(ShardedWorker<M> worker) {
-        return workers.sharded(worker);
+        return workers.sharded(worker.described());
     }
 
     /**
@@ -870,12 +871,17 @@ public final class Coordination implements Extension {
      * @throws IllegalArgumentException if this node has described a worker of this name differently
      */
     public <M> Entities<M> entities(EntityType<M> type) {
-        return workers.entities(type);
+        return workers.entities(type.described());
     }
 
     /** Returns the figures of each type of entities that this node has described. */
     public List<EntityStats> entityStats() {
-        return workers.entityStats();
+        return workers.figures(true);
+    }
+
+    @InternalApi
+    public List<EntityStats> workerStats() {
+        return workers.figures(false);
     }
 
     /**

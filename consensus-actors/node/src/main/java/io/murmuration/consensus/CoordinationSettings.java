@@ -104,6 +104,7 @@ public record CoordinationSettings(
             "client-dispatcher",
             "aside-dispatcher",
             "proxy-dispatcher",
+            "link-dispatcher",
             "check-dispatcher");
 
     /** Whether a node votes or only sends requests. */

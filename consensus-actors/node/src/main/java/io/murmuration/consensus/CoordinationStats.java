@@ -14,7 +14,7 @@ import java.util.OptionalInt;
  *
  * @param replicas of this node; empty on a client
  * @param commands that this node has sent, by group
- * @param workers that this node may run
+ * @param workers that this node runs or sends messages to
  * @param lockWaits how long this node waited for each lock that it was granted
  * @param sessionsLost sessions of this node that expired while it used them
  * @param connectionsLost between this node and others
@@ -114,8 +114,17 @@ public record CoordinationStats(
      * @param running 1 if it runs on this node; for a worker with slots, the number of those that
      *     do
      * @param restarts after its code had ended by itself
+     * @param waiting messages: for a slot, for another node, or for the worker
+     * @param dropped messages of this node since it started
+     * @param unknown messages of this node since it started, which may have been handled or not
      */
-    public record Worker(String name, int running, long restarts) {}
+    public record Worker(String name, int running, long restarts, int waiting, long dropped, long unknown) {
+
+        /** Makes figures without messages. */
+        public Worker(String name, int running, long restarts) {
+            this(name, running, restarts, 0, 0, 0);
+        }
+    }
 
     /**
      * The scheduled backups of this node.

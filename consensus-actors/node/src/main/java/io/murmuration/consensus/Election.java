@@ -151,7 +151,7 @@ public final class Election {
                 return candidacy.finish();
             }
         };
-        workers.opened(new Workers.Open(name, actor, leaving), ended);
+        workers.opened(new Workers.Open(name, actor::tell, leaving), ended);
         return candidacy;
     }
 

@@ -13,6 +13,14 @@ public interface EntityContext {
      */
     long token();
 
+    /**
+     * Returns whether this life may still act: no other node can run its id at this moment. A long
+     * message should ask before each step.
+     */
+    default boolean isValid() {
+        return true;
+    }
+
     /** Returns a condition for transactions that should only run while the token is current. */
     Compare guard();
 

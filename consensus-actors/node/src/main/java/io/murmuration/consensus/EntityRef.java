@@ -29,18 +29,18 @@ public final class EntityRef<M> {
     }
 
     /**
-     * Sends a message. If it is dropped, the node that drops it reports {@link
-     * WorkerEvent.Dropped}.
+     * Sends a message. Unless it is handled, this node reports {@link WorkerEvent.Dropped} or
+     * {@link WorkerEvent.Unknown}.
      */
     public void tell(M message) {
         sender.tell(slot, id, message);
     }
 
     /**
-     * Sends a message, and returns the reply. It fails at once with {@link CoordinationException}
-     * if the message is dropped, or if the entity throws while it handles the message. It fails
-     * with {@link TimeoutException} if no reply comes, as after a crash of the entity's node: the
-     * message may have been handled then, or may still be.
+     * Sends a message, and returns the reply. It fails with {@link CoordinationException} as soon
+     * as the message is dropped or its outcome is unknown, as when the entity throws or its node
+     * has crashed. It fails with {@link TimeoutException} if no reply comes in time: the message
+     * may have been handled then, or may still be.
      *
      * @param message creates the message from the address for the reply
      */

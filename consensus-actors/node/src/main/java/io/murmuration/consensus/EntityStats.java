@@ -6,13 +6,14 @@ package io.murmuration.consensus;
  * @param name of the type
  * @param slots in the whole cluster
  * @param slotsHere that run on this node
- * @param slotsUnplaced that run nowhere, or on a node that is suspected to have failed. Their
+ * @param slotsUnplaced that run nowhere, are stopping, or run on a node that does not answer. Their
  *     messages wait
  * @param active entities on this node, without those that are stopping
  * @param started entities since this node started
  * @param waiting messages: for a slot, for another node, or for their entity
- * @param dropped messages since this node started
+ * @param dropped messages of this node since it started
  * @param refusal why this node may neither run nor reach the entities; empty if it may
+ * @param unknown messages of this node since it started, which may have been handled or not
  */
 public record EntityStats(
         String name,
@@ -23,4 +24,20 @@ public record EntityStats(
         long started,
         int waiting,
         long dropped,
-        String refusal) {}
+        String refusal,
+        long unknown) {
+
+    /** Makes figures without unknown messages. */
+    public EntityStats(
+            String name,
+            int slots,
+            int slotsHere,
+            int slotsUnplaced,
+            int active,
+            long started,
+            int waiting,
+            long dropped,
+            String refusal) {
+        this(name, slots, slotsHere, slotsUnplaced, active, started, waiting, dropped, refusal, 0);
+    }
+}

@@ -2,14 +2,12 @@ package io.murmuration.consensus;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
-import akka.actor.typed.Props;
 import akka.annotation.InternalApi;
-import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.internal.worker.WorkerSettings;
+import io.murmuration.consensus.internal.worker.WorkerType;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -27,8 +25,7 @@ public final class EntityType<M> {
     private static final int MAX_ACTIVE = 100_000;
     private static final int BUFFER = 100_000;
 
-    private record Kind<M>(
-            String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior, Props props) {}
+    private record Kind<M>(String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {}
 
     private final Kind<M> kind;
     private final WorkerSettings<M> settings;
@@ -53,8 +50,7 @@ public final class EntityType<M> {
      */
     public static <M> EntityType<M> of(
             String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {
-        Kind<M> kind =
-                new Kind<>(WorkerNames.check(name), type, ShardedWorker.checkSlots(slots), behavior, Props.empty());
+        Kind<M> kind = new Kind<>(WorkerNames.check(name), type, ShardedWorker.checkSlots(slots), behavior);
         return new EntityType<>(kind, WorkerSettings.<M>usual(type.getName()).withBuffer(BUFFER), IDLE, MAX_ACTIVE);
     }
 
@@ -86,8 +82,8 @@ public final class EntityType<M> {
     }
 
     /**
-     * Sets how many messages may wait on a node; the default is 100,000. One id may take half of
-     * that.
+     * Sets how many messages of a node may be on their way, and how many of other nodes may wait on
+     * it; the default is 100,000. One id may take half of that.
      */
     public EntityType<M> withBuffer(int messages) {
         if (messages < 1) {
@@ -98,10 +94,11 @@ public final class EntityType<M> {
 
     /**
      * Stops entities with a message, so that they can finish work of their own. Without one, an
-     * entity is stopped between two messages.
+     * entity gets Akka's stop signal, as a {@linkplain SingletonWorker#withStopMessage worker}
+     * does.
      *
      * @param deadline after which an entity is stopped all the same. A slot that moves has this
-     *     time for all its entities and their messages; the default is 3 s
+     *     time for all its entities, and half of it for the messages that wait for them
      */
     public EntityType<M> withStopMessage(M message, Duration deadline) {
         return with(settings.withStopMessage(message, deadline));
@@ -109,13 +106,11 @@ public final class EntityType<M> {
 
     /**
      * Runs the entities on another dispatcher, such as {@link DispatcherSelector#blocking}.
-     * Entities that block need this: on Akka's default dispatcher they would hold up the node's
-     * membership.
+     * Entities that block need this: on Akka's default dispatcher they would hold up the
+     * application's other actors.
      */
     public EntityType<M> withDispatcher(DispatcherSelector dispatcher) {
-        Objects.requireNonNull(dispatcher, "dispatcher");
-        return new EntityType<>(
-                new Kind<>(name(), type(), slots(), kind.behavior(), dispatcher), settings, idleTimeout, maxActive);
+        return with(settings.withDispatcher(dispatcher));
     }
 
     /** As {@link ShardedWorker#withTag}. */
@@ -147,28 +142,15 @@ public final class EntityType<M> {
     }
 
     @InternalApi
-    public Props props() {
-        return kind.props();
-    }
-
-    @InternalApi
-    public Class<M> type() {
-        return kind.type();
-    }
-
-    @InternalApi
-    public Behavior<M> behavior(EntityContext entity) {
-        return kind.behavior().apply(entity);
-    }
-
-    @InternalApi
-    public WorkerSettings<M> settings() {
-        return settings;
-    }
-
-    @InternalApi
-    public Region.Settings limits() {
-        long stopNanos = Timing.bounded(settings.stopDeadline()).toNanos();
-        return new Region.Settings(slots(), settings.bufferMessages(), maxActive, idleTimeout.toNanos(), stopNanos);
+    public WorkerType<M> described() {
+        return new WorkerType<>(
+                WorkerType.Kind.ENTITIES,
+                name(),
+                kind.type(),
+                slots(),
+                kind.behavior(),
+                settings,
+                idleTimeout,
+                maxActive);
     }
 }

@@ -53,6 +53,12 @@ public final class Leadership {
                 && leadershipValidity.isValid(session.validUntilNanos(), session.nowNanos());
     }
 
+    /** Makes {@link #isValid} false for good, before the election is given up. */
+    @InternalApi
+    public void invalidate() {
+        leadershipValidity.end();
+    }
+
     /** Returns a condition for transactions that should only run while this node leads. */
     public Compare guard() {
         return Compare.leads(election, epoch);

@@ -1,10 +1,12 @@
 package io.murmuration.consensus;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.internal.worker.WorkerSettings;
+import io.murmuration.consensus.internal.worker.WorkerType;
 import io.murmuration.consensus.worker.SlotPlan;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -31,8 +33,6 @@ public final class ShardedWorker<M> {
          */
         Behavior<M> behavior(int slot, long token);
     }
-
-    private static final int MIN_BUFFER = 16;
 
     private final String name;
     private final Class<M> type;
@@ -72,7 +72,7 @@ public final class ShardedWorker<M> {
         return new ShardedWorker<>(name, type, slots, slot, changed);
     }
 
-    /** Runs slots only on nodes that have this tag in the membership when the worker is started. */
+    /** Runs slots only on nodes that have this tag. A node that loses it gives its slots up. */
     public ShardedWorker<M> withTag(String key, String value) {
         return with(settings.withTag(key, value));
     }
@@ -87,7 +87,12 @@ public final class ShardedWorker<M> {
         return with(settings.withStopMessage(message, deadline));
     }
 
-    /** Sets how many messages each node buffers. Each slot has an equal share, but at least 16. */
+    /** As {@link SingletonWorker#withDispatcher}. */
+    public ShardedWorker<M> withDispatcher(DispatcherSelector dispatcher) {
+        return with(settings.withDispatcher(dispatcher));
+    }
+
+    /** As {@link SingletonWorker#withBuffer}. Each slot has an equal share, but at least 16. */
     public ShardedWorker<M> withBuffer(int messages) {
         return with(settings.withBuffer(messages));
     }
@@ -119,22 +124,8 @@ public final class ShardedWorker<M> {
     }
 
     @InternalApi
-    public Class<M> type() {
-        return type;
-    }
-
-    @InternalApi
-    public Behavior<M> behavior(int slotNumber, long token) {
-        return slot.behavior(slotNumber, token);
-    }
-
-    @InternalApi
-    public WorkerSettings<M> settings() {
-        return settings;
-    }
-
-    @InternalApi
-    public int slotBuffer() {
-        return Math.max(MIN_BUFFER, settings.bufferMessages() / slots);
+    public WorkerType<M> described() {
+        return WorkerType.sharded(
+                name, type, slots, run -> slot.behavior(Integer.parseInt(run.id()), run.token()), settings);
     }
 }

@@ -1,10 +1,12 @@
 package io.murmuration.consensus;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.internal.worker.WorkerSettings;
+import io.murmuration.consensus.internal.worker.WorkerType;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -45,7 +47,7 @@ public final class SingletonWorker<M> {
      *
      * @param name the same on all nodes, 1 to 200 bytes
      * @param type of its messages, the same on all nodes
-     * @param behavior creates the behavior, from its fencing token
+     * @param behavior creates the behavior from its fencing token, in the worker's actor
      */
     public static <M> SingletonWorker<M> of(String name, Class<M> type, LongFunction<Behavior<M>> behavior) {
         return new SingletonWorker<>(WorkerNames.check(name), type, behavior, WorkerSettings.usual(type.getName()));
@@ -55,7 +57,9 @@ public final class SingletonWorker<M> {
         return new SingletonWorker<>(name, type, behavior, changed);
     }
 
-    /** Runs the worker only on nodes that have this tag in the membership when it is started. */
+    /**
+     * Runs the worker only on nodes that have this tag. A node that loses it gives the worker up.
+     */
     public SingletonWorker<M> withTag(String key, String value) {
         return with(settings.withTag(key, value));
     }
@@ -69,16 +73,31 @@ public final class SingletonWorker<M> {
     }
 
     /**
-     * Stops the worker with a message, which it receives after those already in its mailbox. It is
-     * stopped without waiting if it still runs at the deadline, or when its session may expire.
-     * Without a stop message it is stopped between two messages, and the rest of its mailbox is
-     * lost.
+     * Stops the worker with a message, which it receives after those that wait for it. After half
+     * of the deadline it overtakes them, and they go to the next node. The worker is halted if it
+     * still runs at the deadline, or when its session may expire.
+     *
+     * <p>Without a stop message, the worker gets Akka's stop signal in the same way, with a
+     * deadline of 3 s. The signal stops an ordinary actor at once. Akka's persistence and
+     * supervision first finish what they have stashed, within a minute.
      */
     public SingletonWorker<M> withStopMessage(M message, Duration deadline) {
         return with(settings.withStopMessage(message, deadline));
     }
 
-    /** Sets how many messages each node buffers while the worker moves; the default is 1,000. */
+    /**
+     * Runs the worker on another dispatcher, such as {@link DispatcherSelector#blocking}. A worker
+     * that blocks needs this: on Akka's default dispatcher it would hold up the application's other
+     * actors.
+     */
+    public SingletonWorker<M> withDispatcher(DispatcherSelector dispatcher) {
+        return with(settings.withDispatcher(dispatcher));
+    }
+
+    /**
+     * Sets how many messages each node accepts while the worker moves; the default is 1,000. While
+     * it can be reached, 100,000 may wait, or this number if it is higher.
+     */
     public SingletonWorker<M> withBuffer(int messages) {
         return with(settings.withBuffer(messages));
     }
@@ -93,8 +112,8 @@ public final class SingletonWorker<M> {
     }
 
     /**
-     * Sets a listener for events of the worker on this node. It is called on a thread of an actor
-     * and must not block it.
+     * Sets a listener for events of the worker on this node. It is called with one event at a
+     * time, on {@code murmuration.callback-dispatcher}.
      */
     public SingletonWorker<M> withListener(Consumer<WorkerEvent> listener) {
         return with(settings.withListener(listener));
@@ -112,17 +131,7 @@ public final class SingletonWorker<M> {
     }
 
     @InternalApi
-    public Class<M> type() {
-        return type;
-    }
-
-    @InternalApi
-    public LongFunction<Behavior<M>> behavior() {
-        return behavior;
-    }
-
-    @InternalApi
-    public WorkerSettings<M> settings() {
-        return settings;
+    public WorkerType<M> described() {
+        return WorkerType.singleton(name, type, run -> behavior.apply(run.token()), settings);
     }
 }

@@ -16,9 +16,17 @@ public sealed interface WorkerEvent {
     record Refused(String worker, String why) implements WorkerEvent {}
 
     /**
-     * Messages to the worker were lost, on their way from this node or after they arrived here.
+     * Messages of this node were not handled, and will not be.
      *
      * @param count since the last such event
      */
     record Dropped(String worker, long count, String why) implements WorkerEvent {}
+
+    /**
+     * Messages of this node may have been handled or not: the actor has thrown, or its node did not
+     * confirm them. They are not sent again.
+     *
+     * @param count since the last such event
+     */
+    record Unknown(String worker, long count, String why) implements WorkerEvent {}
 }

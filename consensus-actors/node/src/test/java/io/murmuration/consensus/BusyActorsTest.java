@@ -159,6 +159,24 @@ class BusyActorsTest {
     }
 
     @Test
+    void aFactoryIsInterruptedLikeAMessage() throws InterruptedException {
+        node.coordination.singleton(SingletonWorker.of("factory", String.class, token -> {
+            seen.add("in the factory");
+            try {
+                mayEnd.acquire();
+            } catch (InterruptedException e) {
+                seen.add("interrupted");
+            }
+            return Behaviors.empty();
+        }));
+        assertThat(next()).isEqualTo("in the factory");
+
+        get(node.coordination.stopWorkers(Duration.ofMillis(400)));
+
+        assertThat(next()).isEqualTo("interrupted");
+    }
+
+    @Test
     void anEntityThatIgnoresTheInterruptKeepsItsSlotWhileItsNodeLives() throws InterruptedException {
         entity(node, "deaf").tell("is deaf");
         assertThat(next()).isEqualTo("is deaf at node");
@@ -185,9 +203,7 @@ class BusyActorsTest {
 
         LockEntry slot = holder(WorkerNames.slots("outliving") + 0);
         LockEntry singleton = holder(WorkerNames.singleton("stubborn"));
-        assertThat(List.of(slot, singleton))
-                .extracting(LockEntry::priority)
-                .containsOnly(WorkerLocation.STAND_IN);
+        assertThat(List.of(slot, singleton)).extracting(LockEntry::priority).containsOnly(WorkerLocation.STAND_IN);
         fromOther.tell("the next one");
         get(other.coordination.leases().revoke(slot.session()));
         get(other.coordination.leases().revoke(singleton.session()));

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of an entity, from its start to its stop. A node may have millions, so an idle one has
- * no collection. Only id and slot may be read by other threads.
+ * One life of an entity or of a worker, from its start to its stop. A node may have millions, so an
+ * idle one has no collection. Other threads may read id, slot and {@link #isStopping}.
  *
  * @param <C> contents of messages
  * @param <A> actors
@@ -15,19 +15,24 @@ public final class Entity<C, A> {
     private final String id;
     private final int slot;
 
+    /** Null until it is spawned. */
     @Nullable
     A actor;
 
-    /** The messages that its actor has got and not taken yet; null if there are none. */
+    /** The messages that it has not taken; null if there are none. */
     @Nullable
-    ArrayDeque<Envelope<C>> inbox;
+    ArrayDeque<Delivery<C>> backlog;
 
-    /** The messages that its actor has not got yet; null if there are none. */
+    /** The message that it handles. */
     @Nullable
-    ArrayDeque<Envelope<C>> backlog;
+    Delivery<C> current;
+
+    /** False for a worker that pauses before its next run. */
+    boolean hasStarted;
 
     boolean hasTaken;
-    boolean stopping;
+    volatile boolean stopping;
+    boolean halted;
 
     /** Whether it has asked to be stopped. */
     boolean passivates;
@@ -53,20 +58,13 @@ public final class Entity<C, A> {
         return slot;
     }
 
-    boolean hasMessages() {
-        return inbox != null || backlog != null;
+    /** Returns whether it gets no more messages by its id. */
+    public boolean isStopping() {
+        return stopping;
     }
 
-    /** Removes and returns all its messages, in order; null if there are none. */
-    @Nullable
-    ArrayDeque<Envelope<C>> takeBack() {
-        ArrayDeque<Envelope<C>> all = backlog == null ? inbox : backlog;
-        if (backlog != null && inbox != null) {
-            inbox.descendingIterator().forEachRemaining(backlog::addFirst);
-        }
-        inbox = null;
-        backlog = null;
-        return all;
+    public @Nullable A actor() {
+        return actor;
     }
 
     void linkBefore(Entity<C, A> next) {

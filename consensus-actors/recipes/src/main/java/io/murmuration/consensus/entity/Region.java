@@ -1,323 +1,373 @@
 package io.murmuration.consensus.entity;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.entity.Link.Frame;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The entities of one type on one node, and the messages on their way to any of them.
+ * One worker, or the entities of one type, on one node: the actors that run here, and the messages
+ * of this node for any of them. A worker is an entity with a slot to itself, and starts with it.
  *
- * <p>An id has one life at a time: the next begins when the actor of the last has ended. A message
- * stays here until its entity has {@link #taken} it, so the next life gets what the last has left.
- * A slot that stops accepts no more messages, and lets its entities take those that it has
- * accepted.
+ * <p>Each message ends once, at its sender: as handled, as dropped, or as unknown. None is handled
+ * twice, and those for one id are handled in the order in which this node has sent them.
  *
- * <p>Pure and single-threaded; times are monotonic nanoseconds that may overflow.
+ * <p>A <em>place</em> names the region of one process. No later process has the same.
+ *
+ * <p>Pure and single-threaded; times are monotonic nanoseconds that may overflow. Silence is
+ * counted in ticks, so a pause of this process is not taken for the silence of another.
  *
  * @param <C> contents of messages
- * @param <P> places: the regions of all nodes
- * @param <A> actors of entities
+ * @param <A> actors
  */
-public final class Region<C, P, A> {
+public final class Region<C, A> implements LinkReports.Links {
 
-    /** Actions of the region. They must not call back before they return. */
-    public interface Effects<C, P, A> {
+    /** Actions of the region, and what it asks about its contents. They must not call back. */
+    public interface Effects<C, A> {
 
-        /** Starts an actor; {@link #ended} reports its end, whatever the cause. */
-        A start(Entity<C, A> entity);
+        /** Starts an actor; answered by {@link #spawned}, and always by {@link #ended}. */
+        void start(Entity<C, A> entity);
 
-        /** Passes a message to an actor, which reports {@link #taken} before it handles it. */
-        void deliver(A actor, Envelope<C> message);
+        /** Passes a message to an actor, which calls {@link #take} and then {@link #handled}. */
+        void deliver(A actor, Delivery<C> message);
 
         /** Tells an actor to stop. */
         void stop(A actor);
 
-        /** Stops an actor after the message that it is handling. */
-        void halt(A actor);
+        /**
+         * Stops an actor after the message that it is handling.
+         *
+         * @param late whether it was told to stop before
+         */
+        void halt(A actor, boolean late);
 
-        /** All entities of a slot that was told to stop have ended. */
+        /** All actors of a slot that was told to stop have ended, or its worker has. */
         void stopped(int slot);
 
-        /** Sends to another region, which calls {@link #receive}. Keeps the order; may lose. */
-        void transmit(P place, List<Envelope<C>> batch, boolean back);
+        /** A slot has used half of its time to stop. */
+        void overdue(int slot);
 
-        /** Calls {@link #flush} after the inputs that wait already. */
+        /** Sends to another region, which calls {@link #receive}. May lose; seldom reorders. */
+        void transmit(String place, Frame<Item<C>> frame);
+
+        /** Packs all that {@link #nextToPack} returns, on another thread, and then flushes. */
         void flushSoon();
 
+        /** Calls {@link #wake} after this time. */
+        void wakeAfter(long nanos);
+
+        /** A message of this node has ended; as handled if the loss is null. */
+        void ended(int slot, C content, @Nullable Loss loss);
+
+        /** A reply for an ask of this node has arrived. */
+        void replied(String asker, C content);
+
         /** Says whether membership suspects the node of a place, or knows that it is gone. */
-        boolean isSilent(P place);
+        boolean isSuspected(String place);
 
-        void dropped(Envelope<C> message, Loss loss);
-    }
+        /** Says whether an actor that has to stop may be waiting for the answer to a message. */
+        boolean isAwaited(C content);
 
-    /** Why a message was dropped. */
-    public enum Loss {
-        BUFFER_FULL,
-        /** Its entity ended before it took any message. */
-        NOT_STARTED,
-        /** By {@link #dropWaiting}. */
-        GIVEN_UP
+        /**
+         * Says whether a message is an ask of an actor that has used half of its time to stop. It
+         * is dropped if it cannot be handled before its own slot has moved.
+         */
+        boolean isOverdueAsk(C content);
+
+        /** Says whether an id belongs to a slot, and there is such a slot. */
+        boolean belongs(String id, int slot);
     }
 
     /**
      * The limits of a region.
      *
-     * @param bufferMessages that may wait, for whatever reason
+     * @param bufferMessages of this node that may wait, and as many of other nodes
+     * @param movingMessages that are admitted for a worker while it cannot be reached
      * @param maxActive entities, beyond which the idle ones stop
-     * @param stopNanos after which an entity that was told to stop is halted
+     * @param stopNanos after which an actor that was told to stop is halted
+     * @param frameBytes that the items of one frame may have, unless it has only one
      */
-    public record Settings(int slots, int bufferMessages, int maxActive, long idleNanos, long stopNanos) {}
+    public record Settings(
+            int slots,
+            boolean areWorkers,
+            int bufferMessages,
+            int movingMessages,
+            int maxActive,
+            long idleNanos,
+            long stopNanos,
+            int frameBytes) {
 
-    /** An actor gets so many messages in advance. Its next life must get them again. */
-    static final int AHEAD = 32;
+        /**
+         * An id may have as many places as are still free, so a slow one takes half of them at most
+         * (dynamic thresholds, Choudhury and Hahne 1998).
+         */
+        boolean admits(int ofId, int ofAll) {
+            return ofId < bufferMessages - ofAll;
+        }
 
-    private enum Phase {
-        OFF,
-        RUNNING,
-        DRAINING,
-        HALTING
+        Loss full() {
+            return Loss.dropped(
+                    Reason.OVERLOADED,
+                    "too many messages wait on a node, whose buffer has " + bufferMessages
+                            + " places and gives half of them to one actor at most (withBuffer)");
+        }
     }
 
-    private record Early<C, P>(P from, Envelope<C> message) {}
+    /** The time between two calls of {@link #tick}. */
+    public static final long TICK_NANOS = 500_000_000;
 
-    private final class Slot {
-        final Map<String, Entity<C, A>> entities = new LinkedHashMap<>();
+    /** What a message of a node that has stopped ends with, if it has not left. */
+    public static final Loss STOPPED =
+            Loss.dropped(Reason.UNAVAILABLE, "a node has stopped while the message waited there");
 
-        /** Messages of nodes that learned before this one that the slot runs here. */
-        final List<Early<C, P>> early = new ArrayList<>();
+    private static final Loss UNCONFIRMED =
+            Loss.unknown(Reason.UNAVAILABLE, "this node has stopped before the message was confirmed");
 
-        Phase phase = Phase.OFF;
-        long token;
+    /** A link that nobody needs is forgotten after so many ticks without a frame. */
+    private static final int FORGET_TICKS = 120;
 
-        /** The highest token under which no more messages are accepted. */
-        long over;
-    }
+    /** A node that stops does not wait for a peer that has been silent for so many ticks. */
+    private static final int DRAIN_TICKS = 6;
+
+    /** A sender with so many messages on their way will send more. */
+    private static final int BUSY = 32;
+
+    /** More items in a frame would save little, and leave its receiver idle for longer. */
+    private static final int FULL = 64;
 
     private final Settings settings;
-    private final P self;
-    private final Effects<C, P, A> effects;
-    private final MessageBudget budget;
-    private final SlotRoutes<C, P> routes;
-    private final List<Slot> slots = new ArrayList<>();
+    private final Effects<C, A> effects;
+    private final Peers<C> peers;
+    private final Outbox<C> outbox;
+    private final Lives<C, A> lives;
+    private Set<String> needed = new LinkedHashSet<>();
+    private boolean flushes;
+    private boolean isClosed;
 
-    /** The anchor of the ring of idle entities. Its newer neighbour is the longest idle. */
-    private final Entity<C, A> idle = new Entity<>("", 0);
-
-    /** Those that were told to stop and not halted yet, in the order of their deadlines. */
-    private final Set<Entity<C, A>> stopping = new LinkedHashSet<>();
-
-    private int active;
-    private long started;
-    private long nowNanos;
-
-    public Region(Settings settings, P self, Effects<C, P, A> effects) {
+    public Region(Settings settings, String place, Effects<C, A> effects) {
         this.settings = settings;
-        this.self = self;
         this.effects = effects;
-        budget = new MessageBudget(settings.bufferMessages());
-        routes = new SlotRoutes<>(settings.slots(), self, budget, effects, this::accept);
-        for (int slot = 0; slot < settings.slots(); slot++) {
-            slots.add(new Slot());
-        }
+        peers = new Peers<>(place, settings.frameBytes(), effects);
+        outbox = new Outbox<>(settings, effects, peers);
+        lives = new Lives<>(settings, effects, peers, outbox);
+    }
+
+    /** Returns the id of the worker of a slot. */
+    public static String workerId(int slot) {
+        return Integer.toString(slot);
     }
 
     /** Takes a message of a sender on this node. */
-    public void send(Envelope<C> message, long now) {
-        nowNanos = now;
-        if (admit(message)) {
-            routes.send(message);
+    public void send(int slot, String id, C content, long now) {
+        if (isClosed) {
+            effects.ended(slot, content, STOPPED);
+            return;
+        }
+        outbox.send(slot, id, content);
+        proceed(now);
+    }
+
+    /** Handles what this region has told itself, and arranges for the rest to leave. */
+    private void proceed(long now) {
+        lives.nowNanos = now;
+        for (Item<C> item = peers.toSelf.poll(); item != null; item = peers.toSelf.poll()) {
+            take(peers.self, item);
+        }
+        if (!flushes && (peers.needsFlush() || outbox.hasToPack())) {
+            flushes = true;
+            effects.flushSoon();
         }
     }
 
-    private boolean admit(Envelope<C> message) {
-        boolean hasRoom = budget.admit(message.id());
-        if (!hasRoom) {
-            effects.dropped(message, Loss.BUFFER_FULL);
+    private void take(Peer<C> from, Item<C> item) {
+        if (item instanceof Item.Send<C> message) {
+            lives.arrive(from, message);
+        } else if (item instanceof Item.Settled<C> settled) {
+            outbox.settled(from, settled.number(), settled.loss());
+        } else if (item instanceof Item.Reply<C> reply) {
+            effects.replied(reply.asker(), reply.content());
+        } else if (item instanceof Item.Returned<C> returned) {
+            outbox.returned(from, returned.number());
+        } else {
+            from.isLeaving = true;
         }
-        return hasRoom;
+    }
+
+    /** Takes what another region has transmitted. */
+    public void receive(String place, Frame<Item<C>> frame, long now) {
+        if (isClosed || place.equals(peers.self.place)) {
+            return;
+        }
+        lives.nowNanos = now;
+        Peer<C> peer = peers.at(place);
+        if (peer.link.isForgotten(frame)) {
+            forget(peer);
+            peer = peers.at(place);
+        }
+        for (Item<C> item : peer.link.receive(frame)) {
+            take(peer, item);
+        }
+        if (peer.link.isEnded(frame)) {
+            closed(peer);
+        } else {
+            if (peer.link.isPressing()) {
+                peer.link.flush();
+            } else if (peer.link.hasUnsent()) {
+                peers.touch(peer);
+            }
+            outbox.wake(peer);
+        }
+        proceed(now);
+    }
+
+    /** What the last frame of a peer does not acknowledge, it will never take in. */
+    private void closed(Peer<C> peer) {
+        peer.hasClosed = true;
+        for (Item<C> item : peer.link.outstanding()) {
+            if (item instanceof Item.Send<C> message) {
+                outbox.returned(peer, message.number());
+            }
+        }
+        forget(peer);
+    }
+
+    private void forget(Peer<C> peer) {
+        peers.forget(peer);
+        outbox.forgotten(peer);
     }
 
     /**
-     * Takes what another region has transmitted.
-     *
-     * @param back whether this region has sent it before
+     * Returns a message that may leave for another node; null if there is none. The caller answers
+     * with {@link #packed} or {@link #notPacked}, and other ids go on meanwhile.
      */
-    public void receive(P from, Envelope<C> envelope, boolean back, long now) {
-        nowNanos = now;
-        if (back) {
-            routes.returned(from, envelope, now);
-        } else if (envelope.content() == null) {
-            if (envelope.slot() != Envelope.COUNT) {
-                close(slots.get(envelope.slot()), envelope.token());
-            }
-            routes.giveBack(from, envelope);
-        } else {
-            arrive(from, envelope);
-        }
+    public @Nullable Message<C> nextToPack() {
+        return outbox.nextToPack();
     }
 
-    private void arrive(P from, Envelope<C> message) {
-        Slot slot = slots.get(message.slot());
-        if (message.token() <= slot.over) {
-            routes.giveBack(from, message);
-        } else if (admit(message)) {
-            if (message.token() == slot.token) {
-                accept(message);
-            } else {
-                slot.early.add(new Early<>(from, message));
-            }
-        }
+    /** A message is ready for another node. Its content and id take so many bytes in a frame. */
+    public void packed(Message<C> message, C content, int bytes, long now) {
+        outbox.packed(message, content, bytes);
+        proceed(now);
     }
 
-    /** Accepts no more messages under this token or a lower one. */
-    private void close(Slot slot, long token) {
-        slot.over = Math.max(slot.over, token);
-        List<Early<C, P>> early = List.copyOf(slot.early);
-        slot.early.clear();
-        for (Early<C, P> each : early) {
-            if (each.message().token() <= slot.over) {
-                budget.remove(each.message().id());
-                routes.giveBack(each.from(), each.message());
-            } else if (each.message().token() == slot.token) {
-                accept(each.message());
-            } else {
-                slot.early.add(each);
-            }
-        }
+    public void notPacked(Message<C> message, Loss loss, long now) {
+        outbox.notPacked(message, loss);
+        proceed(now);
+    }
+
+    /** Transmits what was collected. Called when {@link #nextToPack} has returned null. */
+    public void flush() {
+        flushes = false;
+        transmit();
+    }
+
+    /** Returns how many items wait for a flush, if more are likely to follow at once; else 0. */
+    public int growing() {
+        boolean isBusy = lives.unsettled() > 0 || outbox.waiting() >= BUSY;
+        return isBusy && peers.collected < FULL ? peers.collected : 0;
+    }
+
+    /** Does the same while there is more to pack. */
+    public void transmit() {
+        peers.flush();
     }
 
     /** A slot runs on another node. */
-    public void located(int slot, long token, P place, long now) {
-        nowNanos = now;
-        close(slots.get(slot), token - 1);
-        routes.located(slot, token, place, now);
+    public void located(int slot, long token, String place, long now) {
+        if (!isClosed) {
+            lives.nowNanos = now;
+            lives.close(slot, token - 1);
+            outbox.located(slot, token, place);
+            proceed(now);
+        }
     }
 
     /** A slot no longer runs under this token, or a lower one. */
     public void gone(int slot, long token, long now) {
-        nowNanos = now;
-        close(slots.get(slot), token);
-        routes.gone(slot, token, now);
+        lives.nowNanos = now;
+        lives.close(slot, token);
+        outbox.gone(slot, token);
+        proceed(now);
     }
 
-    /** A slot starts on this node. It has not run here yet, or was reported as stopped. */
-    public void startSlot(int number, long token, long now) {
-        Slot slot = slots.get(number);
-        slot.phase = Phase.RUNNING;
-        slot.token = token;
-        located(number, token, self, now);
+    /** A slot starts on this node, or its worker starts again. It has no life here. */
+    public void startSlot(int slot, long token, long now) {
+        lives.nowNanos = now;
+        lives.startSlot(slot, token);
+        outbox.located(slot, token, peers.self.place);
+        proceed(now);
     }
 
-    /** Stops the entities of a slot, each when it has taken its messages. */
-    public void stopSlot(int number, long now) {
-        Slot slot = slots.get(number);
-        if (slot.phase == Phase.RUNNING) {
-            slot.phase = Phase.DRAINING;
-            gone(number, slot.token, now);
-            for (Entity<C, A> entity : slot.entities.values()) {
-                if (!entity.hasMessages()) {
-                    stop(entity);
-                }
-            }
-            reportIfStopped(number);
+    /**
+     * Tells the actors of a slot to stop, each when it has handled its messages. After half of the
+     * time, the stop overtakes these messages, and they return to their senders.
+     */
+    public void stopSlot(int slot, long withinNanos, long now) {
+        lives.nowNanos = now;
+        lives.stopSlot(slot, withinNanos);
+        proceed(now);
+    }
+
+    /** Stops them at once. The messages that they have not begun return to their senders. */
+    public void haltSlot(int slot, long now) {
+        lives.nowNanos = now;
+        lives.haltSlot(slot);
+        proceed(now);
+    }
+
+    public void spawned(Entity<C, A> entity, A actor) {
+        lives.spawned(entity, actor);
+    }
+
+    /** An actor is about to begin a message. Returns false if that is no longer meant for it. */
+    public boolean take(Entity<C, A> entity, Delivery<C> message) {
+        return lives.take(entity, message);
+    }
+
+    /**
+     * An actor has returned from the message that it took.
+     *
+     * @param loss null if it has handled it
+     */
+    public void handled(Entity<C, A> entity, @Nullable Loss loss, long now) {
+        lives.nowNanos = now;
+        lives.handled(entity, loss);
+        flushIfQuiet();
+        proceed(now);
+    }
+
+    /**
+     * An actor had no room for the message that it took. It gets no other one until it has taken
+     * that again.
+     */
+    public void putBack(Entity<C, A> entity, long now) {
+        lives.putBack(entity);
+        proceed(now);
+    }
+
+    /**
+     * Sends the reply to a message of another node, which thereby counts as handled. Returns false
+     * if their link is gone.
+     *
+     * @param bytes that the content and the asker take in a frame
+     */
+    public boolean reply(Delivery<C> message, String asker, C content, int bytes, long now) {
+        if (isClosed || message.from.isForgotten) {
+            return false;
         }
+        lives.settle(message, null);
+        peers.add(message.from, new Item.Reply<>(asker, content), bytes);
+        flushIfQuiet();
+        proceed(now);
+        return true;
     }
 
-    /** Stops them at once. The messages that they leave go to the next node of the slot. */
-    public void haltSlot(int number, long now) {
-        stopSlot(number, now);
-        Slot slot = slots.get(number);
-        if (slot.phase == Phase.DRAINING) {
-            slot.phase = Phase.HALTING;
-            for (Entity<C, A> entity : slot.entities.values()) {
-                retire(entity);
-                stopping.remove(entity);
-                effects.halt(actor(entity));
-            }
-        }
-    }
-
-    private void reportIfStopped(int number) {
-        Slot slot = slots.get(number);
-        if (slot.phase != Phase.RUNNING && slot.entities.isEmpty()) {
-            slot.phase = Phase.OFF;
-            effects.stopped(number);
-        }
-    }
-
-    private void accept(Envelope<C> message) {
-        Entity<C, A> entity = slots.get(message.slot()).entities.get(message.id());
-        if (entity == null) {
-            entity = start(message.id(), message.slot());
-        }
-        entity.unlink();
-        if (entity.backlog == null && takesMore(entity)) {
-            deliver(entity, message);
-        } else {
-            entity.backlog = entity.backlog == null ? new ArrayDeque<>() : entity.backlog;
-            entity.backlog.add(message);
-        }
-    }
-
-    private Entity<C, A> start(String id, int slot) {
-        Entity<C, A> entity = new Entity<>(id, slot);
-        slots.get(slot).entities.put(id, entity);
-        entity.actor = effects.start(entity);
-        active++;
-        started++;
-        evict();
-        return entity;
-    }
-
-    private boolean takesMore(Entity<C, A> entity) {
-        return !entity.stopping && (entity.inbox == null || entity.inbox.size() < AHEAD);
-    }
-
-    private void deliver(Entity<C, A> entity, Envelope<C> message) {
-        entity.inbox = entity.inbox == null ? new ArrayDeque<>(2) : entity.inbox;
-        entity.inbox.add(message);
-        effects.deliver(actor(entity), message);
-    }
-
-    private void deliverBacklog(Entity<C, A> entity) {
-        while (entity.backlog != null && takesMore(entity)) {
-            Envelope<C> next = entity.backlog.remove();
-            entity.backlog = entity.backlog.isEmpty() ? null : entity.backlog;
-            deliver(entity, next);
-        }
-    }
-
-    /** An entity has taken its next message, and may have handled it. */
-    public void taken(Entity<C, A> entity, long now) {
-        nowNanos = now;
-        ArrayDeque<Envelope<C>> inbox = Objects.requireNonNull(entity.inbox);
-        budget.remove(inbox.remove().id());
-        entity.hasTaken = true;
-        entity.inbox = inbox.isEmpty() ? null : inbox;
-        if (entity.passivates) {
-            stop(entity);
-        }
-        deliverBacklog(entity);
-        if (entity.stopping || entity.hasMessages()) {
-            return;
-        }
-        if (slots.get(entity.slot()).phase == Phase.RUNNING) {
-            entity.sinceNanos = now;
-            entity.linkBefore(idle);
-            evict();
-        } else {
-            stop(entity);
-        }
-    }
-
-    private void evict() {
-        while (active > settings.maxActive() && idle.newer != idle) {
-            stop(idle.newer);
+    /** Nothing is gained by waiting if no other answer is on its way. */
+    private void flushIfQuiet() {
+        if (lives.unsettled() == 0 && !outbox.hasToPack()) {
+            peers.flush();
         }
     }
 
@@ -326,111 +376,174 @@ public final class Region<C, P, A> {
      * nothing if that life is over.
      */
     public void passivate(Entity<C, A> entity, long now) {
-        nowNanos = now;
-        entity.passivates = true;
-        if (entity.hasTaken) {
-            stop(entity);
-        }
+        lives.nowNanos = now;
+        lives.passivate(entity);
     }
 
-    private void stop(Entity<C, A> entity) {
-        if (!entity.stopping) {
-            retire(entity);
-            entity.sinceNanos = nowNanos;
-            stopping.add(entity);
-            effects.stop(actor(entity));
-        }
-    }
-
-    /** Delivers no more messages to this life. */
-    private void retire(Entity<C, A> entity) {
-        active -= entity.stopping ? 0 : 1;
-        entity.stopping = true;
-        entity.unlink();
-    }
-
-    /** The actor of an entity has ended. It has reported all messages that it took. */
+    /** The actor of a life has ended, or will never start. Does nothing the second time. */
     public void ended(Entity<C, A> entity, long now) {
-        nowNanos = now;
-        retire(entity);
-        stopping.remove(entity);
-        Slot slot = slots.get(entity.slot());
-        slot.entities.remove(entity.id());
-        ArrayDeque<Envelope<C>> left = entity.takeBack();
-        if (left != null && slot.phase == Phase.HALTING) {
-            left.forEach(routes::sendAgain);
-        } else if (left != null && entity.hasTaken) {
-            Entity<C, A> next = start(entity.id(), entity.slot());
-            next.backlog = left;
-            deliverBacklog(next);
-        } else if (left != null) {
-            // Another life would fail in the same way, without end.
-            for (Envelope<C> message : left) {
-                budget.remove(message.id());
-                effects.dropped(message, Loss.NOT_STARTED);
+        lives.nowNanos = now;
+        lives.ended(entity);
+        proceed(now);
+    }
+
+    /**
+     * {@link Effects#isAwaited} or {@link Effects#isOverdueAsk} has become true for some messages.
+     */
+    public void hurry(long now) {
+        outbox.hurry();
+        proceed(now);
+    }
+
+    /** {@link Effects#isSuspected} has changed. A node that is suspected has to answer anew. */
+    public void suspicionsChanged() {
+        for (Peer<C> peer : peers.others()) {
+            boolean was = peer.isSuspected;
+            peer.isSuspected = effects.isSuspected(peer.place);
+            if (peer.isSuspected && !was) {
+                peer.link.doubt();
             }
         }
-        reportIfStopped(entity.slot());
     }
 
-    private A actor(Entity<C, A> entity) {
-        return Objects.requireNonNull(entity.actor);
+    public void wake(long now) {
+        lives.nowNanos = now;
+        lives.overtake();
+        proceed(now);
     }
 
-    /** Transmits what was collected for other nodes. */
-    public void flush() {
-        routes.flush();
-    }
-
-    /** Handles the passing of time, and changes of {@link Effects#isSilent}. */
+    /** Handles the passing of {@link #TICK_NANOS}. */
     public void tick(long now) {
-        nowNanos = now;
-        while (idle.newer != idle && now - idle.newer.sinceNanos >= settings.idleNanos()) {
-            stop(idle.newer);
+        if (isClosed) {
+            return;
         }
-        for (var late = stopping.iterator(); late.hasNext(); ) {
-            Entity<C, A> entity = late.next();
-            if (now - entity.sinceNanos < settings.stopNanos()) {
-                break;
+        lives.nowNanos = now;
+        lives.tick();
+        peers.others().forEach(peer -> peer.link.tick());
+        needed = outbox.tick();
+        needed.forEach(this::probe);
+        for (Peer<C> peer : peers.others()) {
+            if (needed.contains(peer.place) || peer.link.unheardTicks() < FORGET_TICKS) {
+                peers.touch(peer);
+            } else {
+                forget(peer);
             }
-            late.remove();
-            effects.halt(actor(entity));
         }
-        routes.tick(now);
+        peers.flush();
+        proceed(now);
+    }
+
+    @Override
+    public void probe(String place) {
+        Peer<C> peer = peers.at(place);
+        if (peer != peers.self && !isClosed) {
+            peer.link.probe();
+            peers.touch(peer);
+        }
+    }
+
+    @Override
+    public boolean answers(String place) {
+        Peer<C> peer = peers.known(place);
+        return peer != null && peer.link.isAnswering();
+    }
+
+    @Override
+    public List<String> silentFor(int ticks) {
+        return needed.stream()
+                .filter(place -> {
+                    Peer<C> peer = peers.known(place);
+                    // The first contact of two processes is slow on a busy machine.
+                    return peer != null && peer.link.silentTicks() >= (peer.link.hasAnswered() ? ticks : 2 * ticks);
+                })
+                .toList();
     }
 
     /** Drops the messages that wait to be sent to a slot. */
-    public void dropWaiting(int slot) {
-        routes.drop(slot);
+    public void dropWaiting(int slot, Loss loss, long now) {
+        outbox.drop(slot, loss);
+        proceed(now);
     }
 
-    /** Returns whether no message waits here, and none is expected back. */
-    public boolean isDrained() {
-        return budget.size() == 0 && routes.isEmpty();
+    /** This node stops, and will run no slot again. {@link #undrained} says what is left to do. */
+    public void drain(long now) {
+        peers.leave();
+        lives.leave();
+        outbox.drain();
+        proceed(now);
     }
 
-    /** Returns how many messages wait: for a slot, for another node, or for their entity. */
+    /**
+     * Returns how many messages that were sent before {@link #drain} have not ended, and how many
+     * peers have yet to acknowledge something. Asks these peers for that.
+     */
+    public int undrained() {
+        int count = outbox.undrained();
+        for (Peer<C> peer : peers.others()) {
+            int patience = peer.isSuspected ? 1 : DRAIN_TICKS;
+            if (peer.link.hasOutstanding(item -> !(item instanceof Item.Send)) && peer.link.silentTicks() < patience) {
+                peer.link.probe();
+                peer.link.flush();
+                count++;
+            }
+        }
+        return count;
+    }
+
+    /** Halts all actors, ends all messages and links, and takes in nothing more. */
+    public void close(long now) {
+        if (isClosed) {
+            return;
+        }
+        lives.leave();
+        for (int slot = 0; slot < settings.slots(); slot++) {
+            haltSlot(slot, now);
+        }
+        isClosed = true;
+        outbox.close(STOPPED, UNCONFIRMED);
+        for (Peer<C> peer : peers.others()) {
+            // After a last frame the peer would send such a message on, behind later ones.
+            if (peer.abandoned == 0) {
+                peer.link.close();
+            } else {
+                peer.link.flush();
+            }
+            peers.forget(peer);
+        }
+    }
+
+    /** Returns how many messages wait: for a slot, for another node, or for their actor. */
     public int waiting() {
-        return budget.size();
+        return outbox.waiting() + lives.unsettled();
     }
 
-    /** Returns the ids of some entities of a slot that have not ended. */
-    public List<String> someIds(int slot, int most) {
-        return slots.get(slot).entities.keySet().stream().limit(most).toList();
+    /** Returns the lives of a slot that have not ended. */
+    public List<Entity<C, A>> lives(int slot) {
+        return lives.of(slot);
     }
 
-    /** Returns how many entities run, without those that are stopping. */
+    /** Returns whether a slot takes no more messages under a token. */
+    public boolean isOver(int slot, long token) {
+        return lives.isOver(slot, token);
+    }
+
+    /** Returns whether messages wait here for the actors of a slot. */
+    public boolean hasBacklog(int slot) {
+        return lives.hasBacklog(slot);
+    }
+
+    /** Returns how many actors run, without those that are stopping. */
     public int active() {
-        return active;
+        return lives.active();
     }
 
     /** Returns how many lives have begun. */
     public long started() {
-        return started;
+        return lives.started();
     }
 
-    /** Returns how many slots run nowhere, or on a silent node. */
+    /** Returns how many slots run nowhere, are stopping, or cannot be reached. */
     public int unplacedSlots() {
-        return routes.unplaced();
+        return outbox.unplaced();
     }
 }

@@ -1,15 +1,14 @@
 package io.murmuration.consensus.entity;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Replies for which Akka's queue to a node had no room. They are sent again in rounds, at the pace
- * at which that queue takes them. An ask has one reply, so their order does not matter.
+ * Replies for which Akka's queue to a node had no room. They are offered again in rounds, in order.
  *
  * <p>Pure and single-threaded.
  *
@@ -18,16 +17,11 @@ import java.util.function.Consumer;
  */
 public final class WaitingReplies<N, R> {
 
-    /** A node is given up after so many rounds in a row in which its queue did not shrink. */
+    /** A node is given up after so many rounds in a row in which its queue took nothing. */
     static final int PATIENCE_ROUNDS = 1_000;
-
-    private static final int FASTEST = 256;
 
     private final class Backlog {
         final ArrayDeque<R> replies = new ArrayDeque<>();
-        int pace = FASTEST;
-        int sent;
-        int refused;
         int fruitlessRounds;
     }
 
@@ -39,46 +33,54 @@ public final class WaitingReplies<N, R> {
         this.capacity = capacity;
     }
 
-    /** Keeps a reply that was refused, for the first time or again. Returns whether it had room. */
+    /** Keeps a reply that was refused. Returns whether it had room. */
     public boolean add(N node, R reply) {
         if (size == capacity) {
             return false;
         }
-        Backlog backlog = backlogs.computeIfAbsent(node, first -> new Backlog());
-        backlog.replies.add(reply);
-        backlog.refused++;
+        backlogs.computeIfAbsent(node, first -> new Backlog()).replies.add(reply);
         size++;
         return true;
     }
 
     /**
-     * Returns the replies to send now. Those that are refused must be added before the next round.
+     * Offers the replies of each node until one is refused.
      *
+     * @param offer returns whether the queue has taken the reply
      * @param lost gets the replies that are given up
+     * @param emptied gets the nodes whose queues have taken all
      */
-    public List<R> nextRound(Consumer<R> lost) {
-        backlogs.values().removeIf(backlog -> backlog.replies.isEmpty());
-        List<R> round = new ArrayList<>();
-        for (Backlog backlog : backlogs.values()) {
-            backlog.fruitlessRounds = backlog.refused < backlog.sent ? 0 : backlog.fruitlessRounds + 1;
-            if (backlog.fruitlessRounds > PATIENCE_ROUNDS) {
+    public void round(Predicate<R> offer, Consumer<R> lost, Consumer<N> emptied) {
+        for (Iterator<Map.Entry<N, Backlog>> all = backlogs.entrySet().iterator(); all.hasNext(); ) {
+            Map.Entry<N, Backlog> next = all.next();
+            Backlog backlog = next.getValue();
+            backlog.fruitlessRounds++;
+            while (!backlog.replies.isEmpty() && offer.test(backlog.replies.element())) {
+                backlog.replies.remove();
+                backlog.fruitlessRounds = 0;
+                size--;
+            }
+            if (backlog.replies.isEmpty()) {
+                emptied.accept(next.getKey());
+                all.remove();
+            } else if (backlog.fruitlessRounds > PATIENCE_ROUNDS) {
                 size -= backlog.replies.size();
                 backlog.replies.forEach(lost);
-                backlog.replies.clear();
-            }
-            backlog.pace = backlog.refused > 0 ? Math.max(1, backlog.pace / 2) : Math.min(FASTEST, backlog.pace * 2);
-            backlog.refused = 0;
-            backlog.sent = Math.min(backlog.pace, backlog.replies.size());
-            for (int i = 0; i < backlog.sent; i++) {
-                round.add(backlog.replies.remove());
+                all.remove();
             }
         }
-        size -= round.size();
-        return round;
     }
 
     /** Returns whether no further round is needed. */
-    public boolean isIdle() {
+    public boolean isEmpty() {
         return backlogs.isEmpty();
+    }
+
+    /** Returns how many replies wait for some of the nodes. */
+    public int size(Predicate<N> nodes) {
+        return backlogs.entrySet().stream()
+                .filter(each -> nodes.test(each.getKey()))
+                .mapToInt(each -> each.getValue().replies.size())
+                .sum();
     }
 }

@@ -1,6 +1,7 @@
 /**
- * Entities, which are actors by id: where a message goes while slots move, and when an entity
- * starts and stops. Which node runs a slot is decided by {@link io.murmuration.consensus.worker}.
+ * Workers and entities: how a message reaches its actor while slots move, what becomes of it, and
+ * when an actor starts and stops. Which node runs a slot is decided by {@link
+ * io.murmuration.consensus.worker}.
  *
  * <p>Single-threaded, no clock. Start with {@link io.murmuration.consensus.entity.Region}.
  */

@@ -157,6 +157,11 @@ public final class ElectionParticipant {
         });
     }
 
+    /** The work has got something done, so its next pause is the shortest one again. */
+    public void progressed() {
+        leadershipLifecycle.progressed();
+    }
+
     /** The work has done what it had to do: other candidates take their turn. */
     public void returned(long nowNanos) {
         run(nowNanos, () -> leadershipLifecycle.returned(nowNanos));

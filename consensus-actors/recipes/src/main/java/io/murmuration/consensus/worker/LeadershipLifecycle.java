@@ -197,6 +197,11 @@ public final class LeadershipLifecycle {
         }
     }
 
+    /** The work has got something done, so its next pause is the shortest one again. */
+    public void progressed() {
+        restNanos = settings.firstRestNanos();
+    }
+
     private long nextRestEnd(long nowNanos) {
         if (nowNanos - startedNanos >= settings.longestRestNanos()) {
             restNanos = settings.firstRestNanos();

@@ -18,7 +18,8 @@ public final class LeadershipValidity {
         return !over && nowNanos - validUntilNanos < 0;
     }
 
-    void end() {
+    /** The leadership has ended, or is given up. */
+    public void end() {
         over = true;
     }
 }

@@ -6,8 +6,7 @@ import java.util.Collection;
 /**
  * Determines from the queue of a worker's election which other node runs the worker. It does not
  * report this node: it may be the leader before its worker runs or after it ended, and messages
- * sent to it would be returned immediately, again and again. {@link WorkerMailbox} reports this
- * node.
+ * sent to it would be returned immediately, again and again. Its own start reports this node.
  *
  * <p>Pure and single-threaded.
  */

@@ -67,7 +67,7 @@ public record ClusterSettings(int nodes, long seed, String config) {
                 // Real time must not decide the order of messages.
                 "murmuration.consensus.replica-dispatcher.throughput-deadline-time = 0",
                 "murmuration.consensus.client-dispatcher.executor = " + ON_CLUSTER_THREAD,
-                "murmuration.consensus.proxy-dispatcher.executor = " + ON_CLUSTER_THREAD,
+                "murmuration.consensus.link-dispatcher.executor = " + ON_CLUSTER_THREAD,
                 "murmuration.consensus.aside-dispatcher.executor = \"" + AsideConfigurator.class.getName() + "\"",
                 "murmuration.consensus.check-dispatcher.executor = \"" + AsideConfigurator.class.getName() + "\"",
                 "murmuration.membership.crash-port = off",

@@ -326,7 +326,7 @@ class EntitiesTest {
     @Test
     void anEntityThatMissesTheDeadlineOfItsStopMessageIsLogged() {
         options = type -> type.withStopMessage(new Finish(), Duration.ofSeconds(2));
-        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.consensus.internal.worker.RegionActor");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.consensus.internal.worker.WorkerReports");
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         logger.addAppender(logged);

@@ -16,7 +16,7 @@ public enum Invariant implements Guarantee {
     LOG_TIME("log time never decreases, and does not depend on wall clocks"),
     WATCHED("a watch reports every change once, completely and in order"),
     LOCKS("locks and elections have the right holders, order, tokens and ends"),
-    WORKERS("one worker runs at a time, by token and in true time, and no message reaches it after its term"),
+    WORKERS("one worker runs at a time, by token and in true time"),
     QUEUES("no item of a queue is lost, or acknowledged twice"),
     BARRIERS("a party goes on when all have arrived, and only then"),
     LATCHES("a latch opens when it was counted down, and breaks if one who promised to count is gone"),

@@ -64,7 +64,6 @@ final class StackCluster extends PlannedCluster<StackPlan> {
     private int steps;
     private long responses;
     private long responsesWanted;
-    private long letters;
 
     StackCluster(StackPlan plan, Timeline timeline) {
         super(plan, timeline);
@@ -359,11 +358,6 @@ final class StackCluster extends PlannedCluster<StackPlan> {
             }
         }
         return null;
-    }
-
-    /** Returns a unique number for a message to the worker. */
-    long nextLetter() {
-        return ++letters;
     }
 
     /** Returns the endpoints for a client, in random order. */

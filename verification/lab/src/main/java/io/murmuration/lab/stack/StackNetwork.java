@@ -23,8 +23,6 @@ final class StackNetwork extends FaultyNetwork {
     private static final long CONNECT_TIMEOUT_NANOS = 1_000 * MILLI;
     private static final long SILENCE_NANOS = 2_000 * MILLI;
 
-    private static final long RETRY_NANOS = 100 * MILLI;
-
     private static final int LOSSES_PER_BREAK = 8;
 
     private final Simulation simulation;
@@ -164,18 +162,6 @@ final class StackNetwork extends FaultyNetwork {
             }
             if (!connection.refused && connection.node.isRunning() && connection.node.life() == connection.nodeLife) {
                 connection.node.closed(connection.number);
-            }
-        });
-    }
-
-    /** Sends a message between clients as Artery does: during a cut it waits and arrives late. */
-    void sendToClient(SimulatedProcess from, SimulatedProcess to, Runnable arrives) {
-        boolean waits = isCut(from, to);
-        at(waits ? RETRY_NANOS : latencyNanos(from, to), () -> {
-            if (waits) {
-                sendToClient(from, to, arrives);
-            } else {
-                arrives.run();
             }
         });
     }

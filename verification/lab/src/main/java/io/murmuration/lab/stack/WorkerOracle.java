@@ -1,10 +1,7 @@
 package io.murmuration.lab.stack;
 
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Knows where the worker truly runs and who truly leads. Checks each step of a run at once. No
@@ -12,12 +9,9 @@ import java.util.TreeSet;
  */
 final class WorkerOracle {
 
-    private static final int MAX_FORWARDS = 400;
-
     private final StackCluster cluster;
     private final Set<WorkerRun> running = new LinkedHashSet<>();
-    private final Set<Long> processed = new TreeSet<>();
-    private final Map<Long, Integer> forwards = new TreeMap<>();
+    private boolean hasActedAfterFaults;
     private long lastToken;
 
     WorkerOracle(StackCluster cluster) {
@@ -44,25 +38,11 @@ final class WorkerOracle {
     void acts(WorkerRun run) {
         long holder = cluster.oracle().locks().holder(WorkerWorkload.ELECTION);
         Invariant.WORKERS.require(holder == run.token(), () -> run + " acts while token " + holder + " is leader");
+        hasActedAfterFaults |= cluster.isCalm();
     }
 
-    /** Called when a run gets a message. */
-    void takes(WorkerRun run, WorkerMessage workerMessage) {
-        acts(run);
-        cluster.tally().add(Count.LETTERS_TAKEN);
-        Invariant.WORKERS.require(
-                run.leftNanos() > 0, () -> workerMessage + " reached " + run + " " + -run.leftNanos() + " ns too late");
-        Invariant.WORKERS.require(
-                processed.add(workerMessage.number()),
-                () -> workerMessage + " reached " + run + " but had already been processed");
-        workerMessage.sender().delivered(workerMessage);
-    }
-
-    /** Called when a message came to a node where the worker does not run, and is forwarded. */
-    void comesBack(WorkerMessage workerMessage) {
-        cluster.tally().add(Count.LETTERS_FORWARDED);
-        int times = forwards.merge(workerMessage.number(), 1, Integer::sum);
-        Invariant.WORKERS.require(times <= MAX_FORWARDS, () -> workerMessage + " was forwarded too often");
+    boolean hasActedAfterFaults() {
+        return hasActedAfterFaults;
     }
 
     /** Called when a run, or its process, has ended. */

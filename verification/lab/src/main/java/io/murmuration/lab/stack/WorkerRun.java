@@ -3,8 +3,8 @@ package io.murmuration.lab.stack;
 import io.murmuration.consensus.worker.LeadershipValidity;
 
 /**
- * A run of the worker: an actor that processes one message after the other, each after the
- * product's check of its leadership, and sometimes acts by itself.
+ * A run of the worker, which acts again and again, each time after the product's check of its
+ * leadership.
  */
 final class WorkerRun {
 
@@ -39,17 +39,6 @@ final class WorkerRun {
         }
     }
 
-    /** Processes a message. */
-    void take(WorkerMessage workerMessage) {
-        if (ended) {
-            cluster.tally().add(Count.LETTERS_LOST);
-        } else if (mayAct()) {
-            cluster.oracle().workers().takes(this, workerMessage);
-        } else {
-            cluster.tally().add(Count.LETTERS_TURNED_AWAY);
-        }
-    }
-
     /** Ends the run; returns false if it has already ended. */
     boolean end() {
         boolean first = !ended;
@@ -64,11 +53,6 @@ final class WorkerRun {
     /** Returns whether its process is running and not paused. */
     boolean isAwake() {
         return client.isAwake();
-    }
-
-    /** Returns how long its session is certainly valid, by its own clock. */
-    long leftNanos() {
-        return client.core().validUntil(session) - client.localNanos();
     }
 
     long token() {

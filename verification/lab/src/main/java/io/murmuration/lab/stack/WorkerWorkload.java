@@ -8,23 +8,19 @@ import io.murmuration.consensus.lock.LockAcquisition;
 import io.murmuration.consensus.worker.ElectionParticipant;
 import io.murmuration.consensus.worker.LeadershipLifecycle;
 import io.murmuration.consensus.worker.LeadershipValidity;
-import io.murmuration.consensus.worker.WorkerMailbox;
 import io.murmuration.lab.simulation.Violation;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client between two restarts as a node that may run the singleton worker and sends messages to
- * it: runs the product's {@link ElectionParticipant} and {@link WorkerMailbox}. Now and then it
- * leaves in an orderly way and takes part again.
+ * A client between two restarts as a node that may run the singleton worker: runs the product's
+ * {@link ElectionParticipant}. Now and then it leaves in an orderly way and takes part again.
  */
-final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox.Effects<WorkerMessage, WorkerRun> {
+final class WorkerWorkload implements ElectionParticipant.Effects {
 
     /** The name of the worker's election. */
     static final String ELECTION = "_singleton/worker";
 
-    private static final int BUFFER = 12;
-    private static final long MOMENT_NANOS = 50 * StackPlan.MILLI;
     private static final long LONGEST_WAKE_NANOS = 1_000 * StackPlan.MILLI;
 
     private final StackCluster cluster;
@@ -32,22 +28,17 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
     private final SplittableRandom random;
     private final OwnSession session;
     private final long ttlMillis;
-    private final WorkerMessages messages;
-    private final WorkerMailbox<WorkerMessage, WorkerRun> workerMailbox = new WorkerMailbox<>(BUFFER, this);
     private ElectionParticipant electionParticipant;
     private @Nullable WorkerRun running;
-    private long runNumber;
     private long wakes;
     private int requests;
     private boolean started;
-    private boolean delivered;
 
     WorkerWorkload(StackCluster cluster, ClientWorkload clientWorkload) {
         this.cluster = cluster;
         this.clientWorkload = clientWorkload;
         random = cluster.simulation().random("workers/" + clientWorkload.clientName());
         session = new OwnSession(clientWorkload);
-        messages = new WorkerMessages(cluster, clientWorkload, BUFFER);
         ttlMillis = 300L + random.nextInt(1_200);
         electionParticipant = electionParticipant();
     }
@@ -67,16 +58,16 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
         return client().localNanos();
     }
 
-    /** Takes part in the election or leaves it, and sends a message. */
+    /** Takes part in the election or leaves it. */
     void run() {
         if (!cluster.plan().has(StackPlan.Feature.WORKERS)) {
             return;
         }
-        boolean leaves =
-                cluster.workIsDone() && delivered && cluster.oracle().jobs().remaining() == null;
+        boolean leaves = cluster.workIsDone()
+                && cluster.oracle().workers().hasActedAfterFaults()
+                && cluster.oracle().jobs().remaining() == null;
         if (!started) {
             started = true;
-            messages.follow();
             execute(() -> electionParticipant.begin(nowNanos()));
         } else if (electionParticipant.phase() == LeadershipLifecycle.Phase.LEFT) {
             if (!leaves && (cluster.isCalm() || random.nextInt(8) == 0)) {
@@ -88,15 +79,11 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
         } else if (!cluster.isCalm() && random.nextInt(60) == 0) {
             execute(() -> electionParticipant.resign("another may", nowNanos()));
         }
-        if (!leaves && random.nextInt(3) == 0) {
-            messages.send(new WorkerMessage(this, cluster.nextLetter(), cluster.isCalm()));
-        }
     }
 
     /** Passes an input to the participant, and processes the consequences. */
     private void execute(Runnable work) {
         work.run();
-        workerMailbox.follow(electionParticipant.phase());
         long now = nowNanos();
         long wake = ++wakes;
         long wait = Math.min(LONGEST_WAKE_NANOS, Math.max(StackPlan.MILLI, electionParticipant.wakeNanos(now) - now));
@@ -189,27 +176,20 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
 
     @Override
     public void start(long token, LeadershipValidity leadershipValidity) {
-        long number = workerMailbox.begin(token);
         WorkerRun run = new WorkerRun(cluster, client(), token, session.id(), leadershipValidity);
         running = run;
-        runNumber = number;
         cluster.oracle().workers().started(run);
         run.work((5 + random.nextInt(20)) * StackPlan.MILLI);
-        workerMailbox.running(run);
         JobWorkload.begin(cluster, clientWorkload, run, session.id());
         if (random.nextInt(6) == 0) {
-            client().later(random.nextInt(600) * StackPlan.MILLI, () -> end(run, number));
+            client().later(random.nextInt(600) * StackPlan.MILLI, () -> end(run));
         }
     }
 
-    private void end(WorkerRun run, long number) {
+    private void end(WorkerRun run) {
         if (run.end()) {
             cluster.oracle().workers().ended(run);
-            later(() -> {
-                if (workerMailbox.ended(number)) {
-                    electionParticipant.ended(nowNanos());
-                }
-            });
+            later(() -> electionParticipant.ended(nowNanos()));
         }
     }
 
@@ -218,10 +198,9 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
     public void stop(String why) {
         cluster.tally().add(Count.WORKERS_STOPPED);
         WorkerRun run = running;
-        long number = runNumber;
         if (run != null) {
             long nanos = random.nextBoolean() ? 0 : random.nextInt(500) * StackPlan.MILLI;
-            client().later(nanos, () -> end(run, number));
+            client().later(nanos, () -> end(run));
         }
     }
 
@@ -230,54 +209,13 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
         cluster.tally().add(Count.WORKERS_HALTED);
         WorkerRun run = running;
         if (run != null) {
-            end(run, runNumber);
+            end(run);
         }
     }
 
     @Override
     public void left() {
         cluster.tally().add(Count.WORKERS_LEFT);
-    }
-
-    /** Called when a message for the worker has arrived at this node. */
-    void arrives(WorkerMessage workerMessage) {
-        workerMailbox.take(workerMessage);
-    }
-
-    @Override
-    public void deliver(WorkerRun run, WorkerMessage workerMessage) {
-        client().later(random.nextInt(8) * StackPlan.MILLI, () -> run.take(workerMessage));
-    }
-
-    @Override
-    public void forward(WorkerMessage workerMessage) {
-        client().later(0, () -> messages.send(workerMessage));
-    }
-
-    @Override
-    public void forwardLater(WorkerMessage workerMessage) {
-        cluster.oracle().workers().comesBack(workerMessage);
-        client().later(MOMENT_NANOS, () -> messages.send(workerMessage));
-    }
-
-    @Override
-    public void dropped() {
-        cluster.tally().add(Count.LETTERS_DROPPED);
-    }
-
-    @Override
-    public void here(long token) {
-        messages.located(token, clientWorkload.clientName());
-    }
-
-    @Override
-    public void gone(long token) {
-        messages.nowhere(token);
-    }
-
-    /** Called when a message of this client has reached the worker. */
-    void delivered(WorkerMessage workerMessage) {
-        delivered |= workerMessage.afterFaults();
     }
 
     /** Ends the run: the process has ended. */
@@ -293,8 +231,8 @@ final class WorkerWorkload implements ElectionParticipant.Effects, WorkerMailbox
     String pendingRecovery() {
         if (!cluster.plan().has(StackPlan.Feature.WORKERS)) {
             return null;
-        } else if (!delivered) {
-            return "no message of " + client() + " has reached the worker since the end of the faults";
+        } else if (!cluster.oracle().workers().hasActedAfterFaults()) {
+            return "the worker has not acted since the end of the faults";
         }
         return electionParticipant.phase() == LeadershipLifecycle.Phase.LEFT
                 ? null

@@ -28,6 +28,7 @@ final class SettingsTidy {
             "akka.actor.typed.library-extensions",
             "akka.library-extensions",
             "akka.actor.serializers",
+            "akka.actor.no-serialization-verification-needed-class-prefix",
             "akka.actor.serialization-bindings",
             "akka.coordinated-shutdown.phases.murmuration-workers-stop",
             "akka.coordinated-shutdown.phases.murmuration-store-stop",
@@ -88,12 +89,13 @@ final class SettingsTidy {
         return literals;
     }
 
-    /** A dispatcher's keys are Akka's: it explains and reads them. */
+    /** The keys of a dispatcher or a mailbox are Akka's: it explains and reads them. */
     private void walk(List<String> above, ConfigObject object) {
         for (Map.Entry<String, ConfigValue> entry : object.entrySet()) {
             List<String> keys = new ArrayList<>(above);
             keys.add(entry.getKey());
-            boolean akkas = entry.getKey().endsWith("-dispatcher");
+            boolean akkas =
+                    entry.getKey().endsWith("dispatcher") || entry.getKey().equals("mailbox");
             if (entry.getValue() instanceof ConfigObject inner && !inner.isEmpty() && !akkas) {
                 walk(keys, inner);
             } else {

@@ -90,7 +90,11 @@ public final class ElectionActor extends AbstractBehavior<Object> implements Lea
         this.timers = timers;
         var self = context.getSelf();
         leaderElector = new LeaderElector(
-                plan.electionContext(), plan.settings(), plan.candidate(), this, new LeaderElector.Owner(self, timers));
+                plan.electionContext(),
+                plan.settings(),
+                plan.candidate(),
+                this,
+                task -> self.tell(new RunInActor(task)));
         leaders = Election.follow(
                 plan.electionContext().store(),
                 plan.candidate().election(),

@@ -1,7 +1,5 @@
 package io.murmuration.consensus.internal.election;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Acquire;
@@ -21,6 +19,7 @@ import io.murmuration.consensus.worker.LeadershipValidity;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects an {@link ElectionParticipant} with a session, requests, a clock and a timer. Only one
- * actor uses it. Contains no rules.
+ * Connects an {@link ElectionParticipant} with a session, requests, a clock and a timer. Only its
+ * owner uses it. Contains no rules.
  */
 public final class LeaderElector implements ElectionParticipant.Effects {
 
@@ -85,31 +84,25 @@ public final class LeaderElector implements ElectionParticipant.Effects {
     private final SharedSession sessions;
     private final Candidate candidate;
     private final Work work;
-    private final ActorRef<? super RunInActor> owner;
-    private final TimerScheduler<? super RunInActor> timers;
+    private final Executor owner;
     private final ElectionParticipant electionParticipant;
     private Bytes value;
     private @Nullable Session session;
     private Consumer<SessionState> sessionListener = state -> {};
     private @Nullable Request request;
 
-    /** The actor that uses it, and that actor's timers. */
-    public record Owner(ActorRef<? super RunInActor> actor, TimerScheduler<? super RunInActor> timers) {}
+    private Runnable cancelWake = () -> {};
 
+    /** @param owner runs its tasks, one at a time and in order */
     public LeaderElector(
-            Context context, LeadershipLifecycle.Settings settings, Candidate candidate, Work work, Owner owner) {
+            Context context, LeadershipLifecycle.Settings settings, Candidate candidate, Work work, Executor owner) {
         store = context.store();
         sessions = context.sessions();
         this.candidate = candidate;
         value = candidate.value();
         this.work = work;
-        this.owner = owner.actor();
-        timers = owner.timers();
+        this.owner = owner;
         electionParticipant = new ElectionParticipant(settings, this);
-    }
-
-    private void runInActor(Runnable doing) {
-        owner.tell(new RunInActor(doing));
     }
 
     private long nowNanos() {
@@ -135,6 +128,11 @@ public final class LeaderElector implements ElectionParticipant.Effects {
     public void ended() {
         electionParticipant.ended(nowNanos());
         scheduleWake();
+    }
+
+    /** Called when the work has got something done, before {@link #ended}. */
+    public void progressed() {
+        electionParticipant.progressed();
     }
 
     /** Called when the work has done what it had to do: other candidates take their turn. */
@@ -187,7 +185,7 @@ public final class LeaderElector implements ElectionParticipant.Effects {
     public void open() {
         request = null;
         sessions.get()
-                .whenComplete((opened, failure) -> runInActor(() -> {
+                .whenComplete((opened, failure) -> owner.execute(() -> {
                     if (opened == null) {
                         LOG.debug(
                                 "no session yet: election={} reason={}", candidate.election(), String.valueOf(failure));
@@ -202,7 +200,7 @@ public final class LeaderElector implements ElectionParticipant.Effects {
     private void opened(Session opened) {
         if (opened != session) {
             session = opened;
-            sessionListener = state -> runInActor(() -> onSessionState(opened, state));
+            sessionListener = state -> owner.execute(() -> onSessionState(opened, state));
             opened.listen(sessionListener);
         }
         electionParticipant.opened(nowNanos());
@@ -250,8 +248,9 @@ public final class LeaderElector implements ElectionParticipant.Effects {
         long now = nowNanos();
         Duration wait = Duration.ofNanos(electionParticipant.wakeNanos(now) - now);
         Duration least = wait.compareTo(SHORTEST_WAKE) < 0 ? SHORTEST_WAKE : wait;
-        timers.startSingleTimer(
-                this, new RunInActor(this::wake), least.compareTo(LONGEST_WAKE) > 0 ? LONGEST_WAKE : least);
+        cancelWake.run();
+        cancelWake = store.timing()
+                .after(least.compareTo(LONGEST_WAKE) > 0 ? LONGEST_WAKE : least, () -> owner.execute(this::wake));
     }
 
     @Override
@@ -278,7 +277,7 @@ public final class LeaderElector implements ElectionParticipant.Effects {
         if (under != null) {
             under.forget(sessionListener);
         }
-        timers.cancel(this);
+        cancelWake.run();
         work.left();
     }
 
@@ -291,12 +290,12 @@ public final class LeaderElector implements ElectionParticipant.Effects {
 
         @Override
         public void run(Runnable work) {
-            runInActor(work);
+            owner.execute(work);
         }
 
         @Override
         public void runAfter(Duration delay, Runnable work) {
-            store.timing().after(delay, () -> runInActor(work));
+            store.timing().after(delay, () -> owner.execute(work));
         }
 
         @Override

@@ -3,74 +3,75 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.Signal;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.serialization.SerializationExtension;
 import io.murmuration.consensus.EntityContext;
-import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.api.Compare;
-import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Entity;
-import io.murmuration.consensus.entity.Envelope;
+import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.ListenerCalls;
-import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
 import io.murmuration.security.text.ShownText;
-import java.util.Objects;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.util.control.NonFatal;
 
 /**
- * Stands before the behavior of one life of an entity. It stops the entity once this node may no
- * longer lead its slot, opens envelopes, and tells the region which were taken.
+ * Stands before the behavior of one life of a worker or an entity. It stops the actor once this
+ * node may no longer lead its slot, reads its messages, and tells the region what became of each.
  *
- * <p>It catches what the behavior throws: Akka would keep that exception for as long as the region
- * lives, since the region watches with a message of its own.
+ * <p>It catches what the behavior throws: Akka would keep that exception for as long as the host
+ * lives, since the host watches with a message of its own.
  */
 final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext {
 
-    /** What the entities of one run of a slot share. */
-    record Run(RegionActor.Shared<?> shared, ActorRef<Object> region, Leadership leadership, BusyThreads busy) {}
-
-    /** An entity has taken its next message. */
-    record Taken(Entity<EntityMessage, ActorRef<Object>> entity) {}
-
-    /** An entity asks to be stopped. */
-    record Passivate(Entity<EntityMessage, ActorRef<Object>> entity) {}
-
-    /** An entity stops, because the session of its slot may have expired. */
-    record Expired(int slot) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(EntityGuard.class);
-    private static final Failure INTERRUPTED =
-            new Failure(Outcome.UNKNOWN, Reason.UNAVAILABLE, "it was interrupted, because its node stops");
+    private static final Loss INTERRUPTED =
+            Loss.unknown(Reason.UNAVAILABLE, "it was interrupted, because its node stops");
 
-    private final Run run;
+    /** The limits of the messages that follow each other without the mailbox. */
+    private static final int TURN = 32;
+
+    private static final long TURN_NANOS = 200_000;
+
+    /** A message that Akka's stash had no room for is offered again after this time. */
+    private static final Duration STASH_PAUSE = Duration.ofMillis(200);
+
+    private final SlotRun run;
     private final Entity<EntityMessage, ActorRef<Object>> entity;
 
-    private EntityGuard(Run run, Entity<EntityMessage, ActorRef<Object>> entity) {
+    private EntityGuard(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity) {
         super(Object.class);
         this.run = run;
         this.entity = entity;
     }
 
-    static Behavior<Object> create(Run run, Entity<EntityMessage, ActorRef<Object>> entity) {
-        EntityGuard guard = new EntityGuard(run, entity);
-        return Behaviors.intercept(() -> guard, Behaviors.setup(guard::behavior));
+    static Behavior<Object> create(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity) {
+        // Akka keeps this behavior for the whole life, so it holds as little as possible.
+        return Behaviors.setup(context -> {
+            EntityGuard guard = new EntityGuard(run, entity);
+            return Behaviors.intercept(() -> guard, Behaviors.setup(guard::behavior));
+        });
     }
 
     private Behavior<Object> behavior(ActorContext<Object> context) {
-        Behavior<Object> behavior = run.shared().type().behavior(this).unsafeCast();
-        if (run.leadership().isValid()) {
+        Behavior<Object> behavior = run.region.type().behavior().apply(this).unsafeCast();
+        if (isValid()) {
             return behavior;
         }
-        // A slow factory can outlast the session.
-        run.region().tell(new Expired(entity.slot()));
-        return LateBehaviors.discard(behavior, context);
+        // A slow factory can outlast the session. The behavior may release what that has acquired,
+        // unless it is deferred: it would have to be started, beside its successor.
+        Behavior<Object> stopped = expired();
+        if (!Behavior.isDeferred(behavior)) {
+            Behavior.interpretSignal(behavior, context.asScala(), PostStop.instance());
+        }
+        return stopped;
     }
 
     @Override
@@ -80,135 +81,155 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     @Override
     public long token() {
-        return run.leadership().epoch();
+        return run.leadership.epoch();
+    }
+
+    @Override
+    public boolean isValid() {
+        return run.leadership.isValid();
     }
 
     @Override
     public Compare guard() {
-        return run.leadership().guard();
+        return run.leadership.guard();
     }
 
     @Override
     public void passivate() {
-        run.region().tell(new Passivate(entity));
+        run.region.passivate(entity);
     }
 
     @Override
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
         run.busy().enter();
+        run.begin();
         try {
-            return run.leadership().isValid() ? target.start(context) : expired();
+            return isValid() ? target.start(context) : expired();
         } catch (Throwable e) {
-            return failed(unlessFatal(e));
+            return failed(e);
         } finally {
-            run.busy().leave();
+            run.end();
         }
     }
 
     @Override
+    @SuppressWarnings("unchecked") // only the region sends deliveries
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        if (!run.leadership().isValid()) {
-            return expired();
-        }
-        @SuppressWarnings("unchecked") // only the region sends envelopes
-        Envelope<EntityMessage> envelope = message instanceof Envelope ? (Envelope<EntityMessage>) message : null;
-        Object opened = message;
-        if (envelope != null) {
-            try {
-                opened = open(envelope, context);
-            } catch (Throwable e) {
-                run.region().tell(new Taken(entity));
-                run.shared()
-                        .drops()
-                        .drop(
-                                envelope,
-                                Failure.dropped(Reason.MALFORMED, "the entity's node cannot read it: " + describe(e)));
-                return Behaviors.same();
-            }
-            if (!run.leadership().isValid()) {
-                // A slow serializer can outlast the session. The next life gets the message.
-                return expired();
-            }
-            run.region().tell(new Taken(entity));
-        }
         run.busy().enter();
+        run.begin();
         try {
-            return target.apply(context, opened);
-        } catch (Throwable e) {
-            Throwable thrown = unlessFatal(e);
-            if (envelope != null) {
-                run.shared()
-                        .drops()
-                        .answer(
-                                envelope,
-                                run.busy().wasInterrupted()
-                                        ? INTERRUPTED
-                                        : new Failure(Outcome.UNKNOWN, Reason.MACHINE, describe(thrown)));
+            if (!isValid()) {
+                return expired();
+            } else if (message instanceof Delivery<?> delivery) {
+                return handle(context, (Delivery<EntityMessage>) delivery, target);
+            } else if (message instanceof StopSignal.Reminder reminder) {
+                return StopSignal.remind(context, reminder, run.region);
             }
-            return failed(thrown);
+            Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
+            return Behavior.start(target.apply(context, own), context);
+        } catch (Throwable e) {
+            return failed(e);
         } finally {
-            run.busy().leave();
+            run.end();
         }
     }
 
-    private Object open(Envelope<EntityMessage> envelope, TypedActorContext<Object> context) {
-        EntityMessage content = Objects.requireNonNull(envelope.content());
-        Object message = content instanceof EntityMessage.Plain plain
-                ? plain.message()
-                : content.open(SerializationExtension.get(context.asJava().getSystem()));
-        return run.shared().type().type().cast(Objects.requireNonNull(message, "its serializer returned null"));
+    /**
+     * Handles a message. Short ones that leave the behavior as it is follow each other without the
+     * mailbox, which would pass the actor to another thread after every few.
+     */
+    private Behavior<Object> handle(
+            TypedActorContext<Object> context, Delivery<EntityMessage> first, ReceiveTarget<Object> target) {
+        long begunNanos = run.region.nowNanos();
+        Behavior<Object> next = Behaviors.same();
+        Delivery<EntityMessage> delivery = first;
+        for (int count = 1; delivery != null; count++) {
+            Object message;
+            try {
+                message = run.region.open(delivery);
+            } catch (Packing.Refused refused) {
+                // An interrupt says nothing about the message, which the next life gets.
+                if (!run.busy().wasInterrupted() && run.region.take(entity, delivery)) {
+                    run.region.handled(entity, refused.ofMessage(), false);
+                }
+                return Behaviors.same();
+            }
+            if (!isValid()) {
+                // A slow serializer can outlast the session.
+                return expired();
+            } else if (!run.region.take(entity, delivery)) {
+                return Behaviors.same();
+            }
+            next = apply(context, message, target);
+            if (run.hadNoRoom(message)) {
+                run.region.putBack(entity);
+                context.asJava().scheduleOnce(STASH_PAUSE, context.asJava().getSelf(), delivery);
+                return next;
+            }
+            boolean goesOn =
+                    next == Behaviors.same() && count < TURN && run.region.nowNanos() - begunNanos < TURN_NANOS;
+            delivery = run.region.handled(entity, null, goesOn);
+        }
+        return next;
+    }
+
+    private Behavior<Object> apply(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        try {
+            Behavior<Object> next = Behavior.start(target.apply(context, message), context);
+            if (!run.hasHandled) {
+                run.hasHandled = true;
+            }
+            return next;
+        } catch (Throwable e) {
+            Loss loss = run.busy().wasInterrupted() ? INTERRUPTED : Loss.unknown(Reason.MACHINE, Packing.describe(e));
+            run.region.handled(entity, loss, false);
+            throw e;
+        }
     }
 
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         run.busy().enter(signal);
+        run.begin();
         try {
-            return signal instanceof Terminated && !run.leadership().isValid()
-                    ? expired()
-                    : target.apply(context, signal);
+            boolean stops = signal == StopSignal.SIGNAL;
+            if ((stops || signal instanceof Terminated) && !isValid()) {
+                return expired();
+            }
+            Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
+            return stops ? StopSignal.after(context, next, run.region) : next;
         } catch (Throwable e) {
-            return failed(unlessFatal(e));
+            return failed(e);
         } finally {
-            run.busy().leave();
+            run.end();
         }
     }
 
     private Behavior<Object> expired() {
-        run.region().tell(new Expired(entity.slot()));
+        run.region.expired(run);
         return Behaviors.stopped();
     }
 
-    /** Returns the text of what the application threw. Only a lack of memory is passed on. */
-    static String describe(Throwable thrown) {
-        if (thrown instanceof OutOfMemoryError error) {
-            throw error;
-        }
-        try {
-            return String.valueOf(thrown.toString());
-        } catch (OutOfMemoryError e) {
-            throw e;
-        } catch (Throwable e) {
-            return thrown.getClass().getName() + ", whose message fails with "
-                    + e.getClass().getName();
-        }
-    }
-
     /** Leaves those errors to Akka for which it ends the process. */
-    private static Throwable unlessFatal(Throwable thrown) {
+    private Behavior<Object> failed(Throwable thrown) {
         if (thrown instanceof Error error && !NonFatal.apply(error)) {
             throw error;
         }
-        return thrown;
-    }
-
-    private Behavior<Object> failed(Throwable thrown) {
-        LOG.error(
-                "entity failed, and starts again with its next message: entities={} id={}",
-                run.shared().type().name(),
-                ShownText.one(id()),
-                ListenerCalls.printable(thrown));
+        WorkerType<?> type = run.region.type();
+        Throwable printable = ListenerCalls.printable(thrown);
+        if (type.isEntities()) {
+            LOG.error(
+                    "entity failed, and starts again with its next message: entities={} id={}",
+                    type.name(),
+                    ShownText.one(id()),
+                    printable);
+        } else if (run.busy().wasInterrupted()) {
+            LOG.warn("worker interrupted, because this node stops: worker={}", type.nameOf(run.slot), printable);
+        } else {
+            LOG.error("worker failed, and starts again: worker={} token={}", type.nameOf(run.slot), token(), printable);
+        }
         return Behaviors.stopped();
     }
 }

@@ -1,111 +1,83 @@
 package io.murmuration.consensus.internal.worker;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
-import akka.serialization.Serialization;
-import akka.serialization.Serializers;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
-import io.murmuration.consensus.api.Reason;
-import io.murmuration.consensus.entity.Envelope;
+import io.murmuration.consensus.entity.Item;
+import io.murmuration.consensus.entity.Link;
+import io.murmuration.consensus.entity.Loss;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message for an entity, and the {@code ask} that waits for its reply. It is serialized before
- * Akka's remoting gets it, and read by its entity. So a message that cannot be written or read is
- * known, and harms no other.
+ * A message for a worker or an entity, or a reply of one. It is serialized before Akka's remoting
+ * gets it, and read by its actor. So a message that cannot be written or read is known, and harms
+ * no other.
  */
 sealed interface EntityMessage {
 
-    /** Returns who waits for the reply; null for a {@code tell}. */
-    @Nullable
-    ActorRef<Object> asker(ActorRefResolver resolver);
-
-    /** Returns the application's message. Throws what its serializer throws. */
-    Object open(Serialization serialization);
-
-    /** Returns it for another node. Throws what its serializer throws. */
-    Packed pack(Serialization serialization, ActorRefResolver resolver);
-
-    /** A message that has not left its node. */
-    record Plain(Object message, @Nullable ActorRef<Object> replyTo) implements EntityMessage {
-
-        @Override
-        public @Nullable ActorRef<Object> asker(ActorRefResolver resolver) {
-            return replyTo;
-        }
-
-        @Override
-        public Object open(Serialization serialization) {
-            return message;
-        }
-
-        @Override
-        public Packed pack(Serialization serialization, ActorRefResolver resolver) {
-            var serializer = serialization.findSerializerFor(message);
-            return new Packed(
-                    serializer.identifier(),
-                    Serializers.manifestFor(serializer, message),
-                    serialization.serialize(message).get(),
-                    replyTo == null ? "" : resolver.toSerializationFormat(replyTo));
-        }
-    }
+    /**
+     * A message that has not left its node.
+     *
+     * @param replyTo the ask that waits for its reply; null for a {@code tell}
+     * @param origin the run whose actor has sent it, if one has
+     */
+    record Plain(
+            Object message,
+            @Nullable ActorRef<Object> replyTo,
+            @Nullable SlotRun origin) implements EntityMessage {}
 
     /**
      * A message as its own serializer has written it.
      *
-     * @param replyTo the path of the asker; empty for a {@code tell}
+     * @param replyTo the path of its ask, if a node of milestone 4 sends or gets it; else empty
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
-    record Packed(int serializer, String manifest, byte[] bytes, String replyTo) implements EntityMessage {
+    @SuppressWarnings("ArrayRecordComponent") // never changed
+    record Packed(int serializer, String manifest, byte[] bytes, String replyTo) implements EntityMessage {}
 
-        @Override
-        public @Nullable ActorRef<Object> asker(ActorRefResolver resolver) {
-            return replyTo.isEmpty() ? null : resolver.resolveActorRef(replyTo);
-        }
-
-        @Override
-        public Object open(Serialization serialization) {
-            return serialization.deserialize(bytes, serializer, manifest).get();
-        }
-
-        @Override
-        public Packed pack(Serialization serialization, ActorRefResolver resolver) {
-            return this;
-        }
-    }
+    /** A message on its way out. Only the packed form travels on a link. */
+    record Outgoing(EntityMessage source, Packed packed) implements EntityMessage {}
 
     /** What {@link EntitySerializer} writes. */
     sealed interface Wire {}
 
+    /** A frame of a link, from the region at a place. */
+    record LinkFrame(String from, Link.Frame<Item<EntityMessage>> frame) implements Wire {}
+
     /**
-     * Packed messages and markers for the region of another node.
+     * Packed messages and markers between a region of milestone 4 and another one.
      *
      * @param from the path of the region that sends them
      * @param back whether they return to their sender
      */
-    record Batch(String from, boolean back, List<Envelope<EntityMessage>> envelopes) implements Wire {}
+    record Batch(String from, boolean back, List<Envelope> envelopes) implements Wire {}
+
+    /**
+     * A message or marker in a {@link Batch}. A region returns each marker to its sender, after all
+     * earlier messages that it returns.
+     *
+     * @param slot {@link #COUNT} in a marker that counts messages
+     * @param token in such a marker, the number of messages that were sent before it
+     * @param content null in a marker
+     */
+    record Envelope(
+            int slot, long token, String id, @Nullable Packed content) {
+
+        static final int COUNT = -1;
+
+        static Envelope marker(int slot, long token) {
+            return new Envelope(slot, token, "", null);
+        }
+    }
 
     /** Comes to an {@code ask} in place of the reply. */
-    record Failure(Outcome outcome, Reason reason, String why) implements Wire {
-
-        private static final int LONGEST = 1_000;
-
-        public Failure {
-            why = why.length() > LONGEST ? why.substring(0, LONGEST) + "..." : why;
-        }
-
-        /** Returns the failure of a message that no entity has handled. */
-        static Failure dropped(Reason reason, String why) {
-            return new Failure(Outcome.NOT_DONE, reason, why);
-        }
+    record Failure(Loss loss) implements Wire {
 
         CoordinationException exception(String entity) {
-            String what = outcome == Outcome.NOT_DONE
+            String what = loss.outcome() == Outcome.NOT_DONE
                     ? "the message to " + entity + " was dropped: "
                     : entity + " has failed: ";
-            return new CoordinationException(outcome, reason, what + why, 0);
+            return new CoordinationException(loss.outcome(), loss.reason(), what + loss.why(), 0);
         }
     }
 }

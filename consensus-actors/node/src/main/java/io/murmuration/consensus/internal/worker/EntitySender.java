@@ -2,33 +2,30 @@ package io.murmuration.consensus.internal.worker;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.javadsl.AskPattern;
+import akka.actor.typed.javadsl.Adapter;
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.entity.Envelope;
-import io.murmuration.consensus.internal.client.Timing;
-import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
+import io.murmuration.consensus.internal.worker.EntityMessage.Plain;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the messages of the application's threads to the {@link RegionActor}. Thread-safe. */
+/** Passes the messages of the application's threads to the {@link LocalRegion}. Thread-safe. */
 public final class EntitySender<M> {
 
     private static final int ID_BYTES = 512;
 
     private final ActorSystem<?> system;
-    private final RegionActor.Shared<M> shared;
-    private final ActorRef<Object> region;
+    private final LocalRegion<M> region;
+    private final AtomicLong asks = new AtomicLong();
 
-    EntitySender(ActorSystem<?> system, RegionActor.Shared<M> shared, ActorRef<Object> region) {
+    EntitySender(ActorSystem<?> system, LocalRegion<M> region) {
         this.system = system;
-        this.shared = shared;
         this.region = region;
     }
 
@@ -43,84 +40,52 @@ public final class EntitySender<M> {
         if (!bytes.utf8().equals(id)) {
             throw new IllegalArgumentException("the id of an entity contains half of a surrogate pair");
         }
-        return Shards.slotOf(bytes, shared.type().slots());
+        return Shards.slotOf(bytes, region.type().slots());
     }
 
     public void tell(int slot, String id, M message) {
-        send(envelope(slot, id, message, null));
+        region.send(slot, id, plain(message, null));
     }
 
-    private Envelope<EntityMessage> envelope(int slot, String id, M message, @Nullable ActorRef<Object> replyTo) {
-        Objects.requireNonNull(message, "the message is null");
-        return new Envelope<>(slot, 0, id, new EntityMessage.Plain(message, replyTo));
-    }
-
-    private void send(Envelope<EntityMessage> envelope) {
-        if (admit(envelope)) {
-            region.tell(envelope);
-        }
-    }
-
-    /** Bounds the mailbox of the region. */
-    private boolean admit(Envelope<EntityMessage> envelope) {
-        if (shared.unread().incrementAndGet() <= shared.type().settings().bufferMessages()) {
-            return true;
-        }
-        shared.unread().decrementAndGet();
-        shared.drops().drop(envelope, RegionActor.full(shared.type()));
-        return false;
+    private Plain plain(M message, @Nullable ActorRef<Object> replyTo) {
+        return new Plain(Objects.requireNonNull(message, "the message is null"), replyTo, SlotRun.current());
     }
 
     public <R> CompletionStage<R> ask(int slot, String id, Function<ActorRef<R>, M> message, Duration timeout) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout of an ask must be positive, not " + timeout);
         }
-        CompletableFuture<R> reply = new CompletableFuture<>();
-        AskPattern.<Object, Object>ask(
-                        region,
-                        replyTo -> {
-                            Envelope<EntityMessage> envelope =
-                                    envelope(slot, id, message.apply(replyTo.narrow()), replyTo);
-                            return admit(envelope) ? envelope : RegionActor.Wake.NOTHING;
-                        },
-                        Timing.bounded(timeout),
-                        system.scheduler())
-                // Without an executor, Akka's future takes the common pool: on two processors, a
-                // new thread.
-                .whenCompleteAsync(
-                        (answer, failure) -> {
-                            if (answer instanceof Failure dropped) {
-                                reply.completeExceptionally(dropped.exception(describe(id)));
-                            } else if (failure != null) {
-                                reply.completeExceptionally(explained(failure, id, timeout));
-                            } else {
-                                @SuppressWarnings("unchecked") // only an address for this type was given out
-                                R typed = (R) answer;
-                                reply.complete(typed);
-                            }
-                        },
-                        system.executionContext());
-        return reply;
+        EntityAsk<R> ask = new EntityAsk<>(this, id, timeout);
+        ActorRef<Object> replyTo = Adapter.toTyped(ask);
+        Plain question = plain(message.apply(replyTo.narrow()), replyTo);
+        if (ask.begin()) {
+            region.send(slot, id, question);
+        }
+        return ask.reply();
     }
 
-    private Throwable explained(Throwable failure, String id, Duration timeout) {
-        if (!(failure instanceof TimeoutException)) {
-            return failure;
-        } else if (String.valueOf(failure.getMessage()).contains("had already been terminated")) {
-            return RegionActor.STOPPED.exception(describe(id));
-        }
+    /** Returns a name that no other temporary actor has. */
+    String nameOfAsk() {
+        return region.self().path().name() + "$" + Long.toString(asks.incrementAndGet(), Character.MAX_RADIX);
+    }
+
+    ActorSystem<?> system() {
+        return system;
+    }
+
+    TimeoutException timeout(String id, Duration timeout) {
         int unplaced = stats().slotsUnplaced();
         return new TimeoutException(describe(id) + " has not replied within " + timeout.toMillis() + " ms"
                 + (unplaced == 0
                         ? ""
-                        : "; " + unplaced + " of " + shared.type().slots() + " slots run on no node that answers"));
+                        : "; " + unplaced + " of " + region.type().slots() + " slots run on no node that answers"));
     }
 
     public EntityStats stats() {
-        return Objects.requireNonNull(shared.stats().get());
+        return region.reports().stats();
     }
 
     public String describe(String id) {
-        return "entity '" + id + "' of " + shared.type().name();
+        return "entity '" + id + "' of " + region.type().name();
     }
 }

@@ -6,35 +6,32 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes messages of any class, and the ends of watched actors, to a worker only while this node
- * certainly leads its election.
+ * Passes messages of any class, and the ends of watched actors, to the child of a worker or an
+ * entity only while this node certainly leads its election.
  */
 final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipInterceptor.class);
 
-    private final Leadership leadership;
+    private final SlotRun run;
     private final BusyThreads busy;
-    private final Runnable rejected;
+    private boolean hasDropped;
 
-    private LeadershipInterceptor(Leadership leadership, BusyThreads busy, Runnable rejected) {
+    private LeadershipInterceptor(SlotRun run) {
         super(Object.class);
-        this.leadership = leadership;
-        this.busy = busy;
-        this.rejected = rejected;
+        this.run = run;
+        busy = run.busy();
     }
 
-    static <M> Behavior<M> around(Behavior<M> behavior, Leadership leadership, BusyThreads busy, Runnable rejected) {
+    static <M> Behavior<M> around(Behavior<M> behavior, SlotRun run) {
         Behavior<Object> any = behavior.unsafeCast();
-        return Behaviors.intercept(() -> new LeadershipInterceptor(leadership, busy, rejected), any)
-                .narrow();
+        return Behaviors.intercept(() -> new LeadershipInterceptor(run), any).narrow();
     }
 
     @Override
@@ -46,11 +43,16 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        if (leadership.isValid()) {
+        if (run.leadership.isValid()) {
             busy.enter();
             return run(context, () -> target.apply(context, message));
         }
-        rejected.run();
+        if (!hasDropped) {
+            hasDropped = true;
+            LOG.warn(
+                    "messages dropped: actor={} reason=the session of its worker may have expired",
+                    context.asJava().getSelf().path());
+        }
         return Behaviors.same();
     }
 
@@ -60,7 +62,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
     @Override
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
-        if (signal instanceof Terminated && !leadership.isValid()) {
+        if (signal instanceof Terminated && !run.leadership.isValid()) {
             return Behaviors.stopped();
         }
         busy.enter(signal);
@@ -72,6 +74,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
      * {@link InterruptedException} on to the thread of its dispatcher.
      */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
+        run.begin();
         try {
             return code.get();
         } catch (Exception e) {
@@ -90,7 +93,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
                     printable);
             return Behaviors.stopped();
         } finally {
-            busy.leave();
+            run.end();
         }
     }
 }

@@ -5,16 +5,16 @@ import io.murmuration.consensus.worker.LeadershipLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * A candidate for a singleton or a slot, which may leave its election and come back. Only one actor
- * uses it.
+ * A candidate that may leave its election and come back. Only its owner uses it.
  */
 final class SlotCandidate {
 
     private final Supplier<LeaderElector> electors;
-    private final LeaderElector.Owner owner;
+    private final Executor owner;
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     private LeaderElector elector;
     private boolean wanted;
@@ -25,7 +25,7 @@ final class SlotCandidate {
             WorkerSettings<?> settings,
             LeaderElector.Candidate candidate,
             LeaderElector.Work work,
-            LeaderElector.Owner owner) {
+            Executor owner) {
         this.owner = owner;
         electors = () -> new LeaderElector(
                 context, settings.lifecycleSettings(context.sessions().ttl()), candidate, work, owner);
@@ -58,10 +58,10 @@ final class SlotCandidate {
     void left() {
         waiting.forEach(each -> each.complete(null));
         waiting.clear();
-        owner.actor().tell(new LeaderElector.RunInActor(() -> {
+        owner.execute(() -> {
             if (wanted) {
                 begin();
             }
-        }));
+        });
     }
 }

@@ -46,6 +46,7 @@ final class WorkerDescription {
     private final SharedSession accepted;
     private Consumer<String> listener = conflict -> {};
     private @Nullable String told;
+    private volatile String entry = "";
 
     /** @param stopping whether this node stops, and needs no more sessions */
     WorkerDescription(LeaderElector.Context node, String name, String description, BooleanSupplier stopping) {
@@ -132,8 +133,8 @@ final class WorkerDescription {
         Bytes claim = Bytes.of("worker/" + name);
         Bytes key = StoreCodec.claimKey(claim);
         Bytes text = Bytes.of(description);
-        Bytes holders = key.concat(Bytes.of("#"));
-        Op hold = new Op.Put(holders.concat(Bytes.of(Long.toHexString(session))), Bytes.EMPTY, session, false);
+        Bytes holders = entries(name);
+        Op hold = entry(session);
         // Nodes of milestone 3 show only as candidates.
         List<Compare> unused = Stream.of(
                         KeyRange.prefix(holders),
@@ -155,6 +156,26 @@ final class WorkerDescription {
                             : CompletableFuture.failedStage(failure);
                 })
                 .thenApply(result -> result.succeeded() ? description : found(result));
+    }
+
+    /** Returns how the keys begin that the sessions with this description have. */
+    static Bytes entries(String name) {
+        return StoreCodec.claimKey(Bytes.of("worker/" + name + "#"));
+    }
+
+    private Op entry(long session) {
+        Bytes key = entries(name).concat(Bytes.of(Long.toHexString(session)));
+        return new Op.Put(key, Bytes.of(entry), session, false);
+    }
+
+    /** Sets the value of this node's key from the next write on. */
+    void prepare(String value) {
+        entry = value;
+    }
+
+    /** Writes that value for a session that has such a key. */
+    CompletionStage<?> publish(long session) {
+        return commit(new Txn(List.of(), List.of(entry(session)), List.of()));
     }
 
     private CompletionStage<TxnResult> commit(Txn txn) {

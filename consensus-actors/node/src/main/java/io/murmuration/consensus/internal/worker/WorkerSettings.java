@@ -1,10 +1,14 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Props;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.worker.LeadershipLifecycle;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -18,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param stopMargin how long before its session may expire it is stopped; null = a fifth of the
  *     session's time to live
  * @param stopDeadline after which it is stopped without waiting for the effect of its stop message
- * @param stopMessage that stops it; null = it is stopped between two messages
+ * @param stopMessage that stops it; null = it gets Akka's stop signal
  * @param bufferMessages that a node buffers while it moves
+ * @param dispatcher of its actors
  */
 public record WorkerSettings<M>(
         String typeName,
@@ -28,7 +33,11 @@ public record WorkerSettings<M>(
         Duration stopDeadline,
         @Nullable M stopMessage,
         int bufferMessages,
-        Consumer<WorkerEvent> listener) {
+        Consumer<WorkerEvent> listener,
+        Props dispatcher) {
+
+    /** The time that Akka's persistence and supervision have to finish, as in Akka's sharding. */
+    private static final Duration AFTER_SIGNAL = Duration.ofSeconds(60);
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final long FIRST_REST = Duration.ofMillis(200).toNanos();
@@ -49,11 +58,13 @@ public record WorkerSettings<M>(
     }
 
     public static <M> WorkerSettings<M> usual(String typeName) {
-        return new WorkerSettings<>(typeName, Collections.emptySortedMap(), null, PATIENCE, null, BUFFER, event -> {});
+        return new WorkerSettings<>(
+                typeName, Collections.emptySortedMap(), null, PATIENCE, null, BUFFER, event -> {}, Props.empty());
     }
 
     public WorkerSettings<M> withType(String name) {
-        return new WorkerSettings<>(name, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, listener);
+        return new WorkerSettings<>(
+                name, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, listener, dispatcher);
     }
 
     public WorkerSettings<M> withTag(String key, String value) {
@@ -66,23 +77,39 @@ public record WorkerSettings<M>(
                 stopDeadline,
                 stopMessage,
                 bufferMessages,
-                listener);
+                listener,
+                dispatcher);
     }
 
     public WorkerSettings<M> withStopMargin(Duration margin) {
-        return new WorkerSettings<>(typeName, tags, margin, stopDeadline, stopMessage, bufferMessages, listener);
+        return new WorkerSettings<>(
+                typeName, tags, margin, stopDeadline, stopMessage, bufferMessages, listener, dispatcher);
     }
 
     public WorkerSettings<M> withStopMessage(M message, Duration deadline) {
-        return new WorkerSettings<>(typeName, tags, stopMargin, deadline, message, bufferMessages, listener);
+        return new WorkerSettings<>(
+                typeName, tags, stopMargin, deadline, message, bufferMessages, listener, dispatcher);
     }
 
     public WorkerSettings<M> withBuffer(int messages) {
-        return new WorkerSettings<>(typeName, tags, stopMargin, stopDeadline, stopMessage, messages, listener);
+        return new WorkerSettings<>(
+                typeName, tags, stopMargin, stopDeadline, stopMessage, messages, listener, dispatcher);
     }
 
     public WorkerSettings<M> withListener(Consumer<WorkerEvent> heard) {
-        return new WorkerSettings<>(typeName, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, heard);
+        return new WorkerSettings<>(
+                typeName, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, heard, dispatcher);
+    }
+
+    public WorkerSettings<M> withDispatcher(DispatcherSelector other) {
+        Objects.requireNonNull(other, "dispatcher");
+        return new WorkerSettings<>(
+                typeName, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, listener, other);
+    }
+
+    /** Returns how long after it was told to stop an actor is halted. */
+    Duration haltAfter() {
+        return stopMessage == null ? AFTER_SIGNAL : Timing.bounded(stopDeadline);
     }
 
     /** Returns whether a node with these tags may run the worker. */
@@ -101,6 +128,6 @@ public record WorkerSettings<M>(
     }
 
     LeadershipLifecycle.Settings lifecycleSettings(Duration ttl) {
-        return lifecycleSettings(stopMargin, stopDeadline, ttl);
+        return lifecycleSettings(stopMargin, haltAfter(), ttl);
     }
 }

@@ -3,29 +3,20 @@ package io.murmuration.consensus.internal.worker;
 import akka.Done;
 import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.Props;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityStats;
-import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Leadership;
-import io.murmuration.consensus.ShardedWorker;
 import io.murmuration.consensus.Shards;
-import io.murmuration.consensus.SingletonWorker;
-import io.murmuration.consensus.WorkerEvent;
-import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.entity.StopPatience;
-import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.internal.client.RunningCode;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.election.LeaderElector;
-import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.worker.LeadershipLifecycle;
 import io.murmuration.membership.Membership;
-import io.murmuration.membership.member.Member;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,14 +26,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,21 +42,24 @@ public final class Workers {
     private static final Duration STANDING_IN = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(500);
 
-    /** So many slots of entities move at once. */
-    private static final int MOVES = 32;
+    private static final Duration DRAIN_LOOK = Duration.ofMillis(10);
+
+    /** For the messages that are sent after the node has left, within Akka's 5 s for that phase. */
+    private static final Duration LAST_DRAIN = Duration.ofSeconds(3);
 
     private final ActorSystem<?> system;
     private final LeaderElector.Context electionContext;
     private final RunningCode code;
     private final Membership membership;
     private final AtomicLong actors = new AtomicLong();
-    private final AtomicReference<String> unreachableLogged = new AtomicReference<>("");
     private final Map<String, Known> known = new LinkedHashMap<>();
     private final Set<Open> open = new LinkedHashSet<>();
-    private final List<WorkerRuns> runs = new ArrayList<>();
-    private final List<RegionActor.Shared<?>> regions = new CopyOnWriteArrayList<>();
-    private @Nullable UnreachableNodes unreachable;
-    private @Nullable ActorRef<Object> undelivered;
+    private volatile @Nullable WorkerNode workerNode;
+    private volatile Duration undisturbed = Timing.FARTHEST;
+
+    /** Whether this node has waited for its actors or links in vain. */
+    private volatile boolean hasGivenUp;
+
     private volatile boolean stopping;
     private @Nullable CompletableFuture<Done> stopped;
 
@@ -79,9 +69,9 @@ public final class Workers {
     /**
      * An election or worker to leave before this node stops.
      *
-     * @param election in which {@code actor} is a candidate that can resign; else empty
+     * @param resign takes the resignations for the election
      */
-    public record Open(String election, ActorRef<Object> actor, Leaving leaving) {}
+    public record Open(String election, Consumer<LeaderElector.Resign> resign, Leaving leaving) {}
 
     /**
      * How long a node that stops waits for code of the application.
@@ -126,15 +116,14 @@ public final class Workers {
                 .lifecycleSettings(electionContext.sessions().ttl());
     }
 
-    /** Returns the workers that this node may run, each with the number of its runs. */
-    public synchronized List<CoordinationStats.Worker> stats() {
-        return runs.stream().map(WorkerRuns::stats).toList();
+    /** Returns the workers that this node has described, each with the number of its runs. */
+    public List<CoordinationStats.Worker> stats() {
+        return allRuns().stream().map(WorkerRuns::stats).toList();
     }
 
-    private synchronized WorkerRuns runs(String worker) {
-        WorkerRuns counts = new WorkerRuns(worker);
-        runs.add(counts);
-        return counts;
+    /** Returns a future whose callbacks do not run on the toolkit's own threads. */
+    public <T> CompletionStage<T> forApplication(CompletionStage<T> own) {
+        return OwnDispatcher.completedOn(OwnDispatcher.callbacks(system), own);
     }
 
     public String node() {
@@ -162,7 +151,7 @@ public final class Workers {
                 if (entry.election().equals(election)) {
                     CompletableFuture<Boolean> answer = new CompletableFuture<>();
                     answers.add(answer);
-                    entry.actor().tell(new LeaderElector.Resign(why, answer));
+                    entry.resign().accept(new LeaderElector.Resign(why, answer));
                 }
             }
         }
@@ -176,177 +165,54 @@ public final class Workers {
     }
 
     /** Runs a worker that runs once in the cluster; returns its proxy on this node. */
-    public <M> ActorRef<M> singleton(SingletonWorker<M> worker) {
-        String description = "a singleton of " + worker.settings().typeName();
-        worker.settings().lifecycleSettings(electionContext.sessions().ttl());
-        Object handle = handle(worker.name(), description, () -> begin(worker, description));
-        return ((ActorRef<?>) handle).unsafeUpcast();
-    }
-
-    private synchronized Object handle(String name, String description, Supplier<Object> make) {
-        Known before = known.get(name);
-        if (before != null) {
-            String conflict = WorkerDescription.conflict(name, description, before.description());
-            if (!conflict.isEmpty()) {
-                throw new IllegalArgumentException(conflict);
-            }
-            return before.handle();
-        }
-        Object handle = make.get();
-        known.put(name, new Known(description, handle));
-        return handle;
-    }
-
-    private <M> ActorRef<Object> begin(SingletonWorker<M> worker, String description) {
-        ActorRef<Object> proxy = proxy(SingletonProxyActor.create(
-                new SingletonProxyActor.Plan<>(worker.name(), worker.type(), worker.settings()),
-                electionContext,
-                node(),
-                this::placeOf));
-        describe(worker.name(), description, List.of(proxy), context -> hostIfAdmitted(worker, context, proxy));
-        return proxy;
-    }
-
-    private <M> void hostIfAdmitted(SingletonWorker<M> worker, LeaderElector.Context context, ActorRef<Object> proxy) {
-        String election = WorkerNames.singleton(worker.name());
-        if (!admits(worker.settings())) {
-            return;
-        }
-        ActorRef<Object> actor = spawn(
-                WorkerActor.create(new WorkerActor.Plan<>(
-                        context,
-                        new LeaderElector.Candidate(election, 0, node(), Bytes.EMPTY),
-                        worker.name(),
-                        worker.type(),
-                        worker.behavior(),
-                        worker.settings(),
-                        runs(worker.name()),
-                        proxy)),
-                "worker");
-        actor.tell(new WorkerActor.Begin());
-        Leaving leaving = () -> {
-            CompletableFuture<Void> left = new CompletableFuture<>();
-            actor.tell(new WorkerActor.Leave("this node leaves", left));
-            return left;
-        };
-        opened(new Open(election, actor, leaving), new CompletableFuture<>());
+    public <M> ActorRef<M> singleton(WorkerType<M> type) {
+        return handle(type, region -> region.proxies().get(0).unsafeUpcast());
     }
 
     /** Runs a sharded worker; returns the proxies of its slots on this node. */
-    public <M> Shards<M> sharded(ShardedWorker<M> worker) {
-        String description = "a worker of " + worker.slots() + " slots of "
-                + worker.settings().typeName();
-        worker.settings().lifecycleSettings(electionContext.sessions().ttl());
-        Object handle = handle(worker.name(), description, () -> begin(worker, description));
-        @SuppressWarnings("unchecked") // the description, which is the same, names the type of messages
-        Shards<M> shards = (Shards<M>) handle;
-        return shards;
-    }
-
-    private <M> Shards<M> begin(ShardedWorker<M> worker, String description) {
-        WorkerSettings<M> share = worker.settings().withBuffer(worker.slotBuffer());
-        List<ActorRef<Object>> proxies = new ArrayList<>();
-        for (int slot = 0; slot < worker.slots(); slot++) {
-            proxies.add(proxy(SingletonProxyActor.create(
-                    new SingletonProxyActor.Plan<>(worker.name() + "/" + slot, worker.type(), share))));
-        }
-        describe(worker.name(), description, proxies, context -> {
-            WorkerRuns counts = runs(worker.name());
-            IntFunction<Consumer<Object>> hosts = slot -> spawn(
-                    WorkerActor.create(new WorkerActor.Plan<>(
-                            context,
-                            new LeaderElector.Candidate(
-                                    WorkerNames.slots(worker.name()) + slot, 0, node(), Bytes.EMPTY),
-                            worker.name() + "/" + slot,
-                            worker.type(),
-                            token -> worker.behavior(slot, token),
-                            share,
-                            counts,
-                            proxies.get(slot))),
-                    "slot")::tell;
-            coordinate(
-                    new ShardCoordinatorActor.Plan(
-                            context,
-                            worker.name(),
-                            worker.slots(),
-                            1,
-                            share,
-                            node(),
-                            slot -> proxies.get(slot)::tell,
-                            hosts,
-                            this::placeOf,
-                            admits(share)),
-                    () -> CompletableFuture.completedFuture(null));
-        });
-        return new Shards<>(worker.slots(), proxies);
+    public <M> Shards<M> sharded(WorkerType<M> type) {
+        return handle(type, region -> new Shards<>(type.slots(), region.proxies()));
     }
 
     /** Runs entities on this node, and returns the way to all of their type. */
-    public <M> Entities<M> entities(EntityType<M> type) {
-        String description =
-                "entities in " + type.slots() + " slots of " + type.settings().typeName();
+    public <M> Entities<M> entities(WorkerType<M> type) {
+        return handle(type, region -> new Entities<>(new EntitySender<>(system, region)));
+    }
+
+    @SuppressWarnings("unchecked") // the description, which is the same, names the kind and the type of messages
+    private synchronized <M, H> H handle(WorkerType<M> type, Function<LocalRegion<M>, H> make) {
         type.settings().lifecycleSettings(electionContext.sessions().ttl());
-        Object handle = handle(type.name(), description, () -> begin(type, description));
-        @SuppressWarnings("unchecked") // the description, which is the same, names the type of messages
-        Entities<M> entities = (Entities<M>) handle;
-        return entities;
-    }
-
-    private <M> Entities<M> begin(EntityType<M> type, String description) {
-        undelivered();
-        WorkerDescription described =
-                new WorkerDescription(electionContext, type.name(), description, this::isStopping);
-        RegionActor.Shared<M> shared = RegionActor.Shared.of(type, ActorRefResolver.get(system));
-        ActorRef<Object> region = spawn(
-                RegionActor.create(new RegionActor.Plan<>(shared, described.context(), node(), runs(type.name()))),
-                "entities");
-        regions.add(shared);
-        unreachableNodes().add(region);
-        IntFunction<Consumer<Object>> slots = slot -> message -> region.tell(new RegionActor.ForSlot(slot, message));
-        ShardCoordinatorActor.Plan plan = new ShardCoordinatorActor.Plan(
-                described.context(),
-                type.name(),
-                type.slots(),
-                MOVES,
-                type.settings(),
-                node(),
-                slots,
-                slots,
-                this::placeOf,
-                admits(type.settings()));
-        Leaving drain = () -> {
-            CompletableFuture<Void> drained = new CompletableFuture<>();
-            region.tell(new RegionActor.Drain(drained));
-            return drained;
-        };
-        Consumer<String> verdicts = verdicts(type.name(), List.of(region), () -> coordinate(plan, drain));
-        described.start(conflict -> {
-            verdicts.accept(conflict);
+        Known before = known.get(type.name());
+        if (before != null) {
+            String conflict = WorkerDescription.conflict(type.name(), type.description(), before.description());
             if (!conflict.isEmpty()) {
-                ListenerCalls.tell(type.settings().listener(), new WorkerEvent.Refused(type.name(), conflict));
+                throw new IllegalArgumentException(conflict);
             }
-        });
-        return new Entities<>(new EntitySender<>(system, shared, region));
+            return (H) before.handle();
+        }
+        WorkerNode node = workerNode == null ? new WorkerNode(system, timing()) : workerNode;
+        workerNode = node;
+        Placement placement = new Placement(type, node, electionContext, () -> stopping);
+        H handle = make.apply((LocalRegion<M>) placement.region());
+        known.put(type.name(), new Known(type.description(), handle));
+        node.add(placement);
+        String election = type.kind() == WorkerType.Kind.SINGLETON ? type.election(0) : "";
+        opened(new Open(election, placement::resign, () -> placement.leave(undisturbed)), new CompletableFuture<>());
+        placement.start();
+        return handle;
     }
 
-    /** Returns the entities of this node, for each type. */
-    public synchronized List<EntityStats> entityStats() {
-        return known.values().stream()
-                .map(Known::handle)
-                .filter(Entities.class::isInstance)
-                .map(each -> ((Entities<?>) each).stats())
+    private List<LocalRegion<?>> regions() {
+        WorkerNode node = workerNode;
+        return node == null ? List.of() : node.regions();
+    }
+
+    /** Returns the figures of each type of entities, or of each worker. */
+    public List<EntityStats> figures(boolean ofEntities) {
+        return regions().stream()
+                .filter(region -> region.type().isEntities() == ofEntities)
+                .map(region -> region.reports().stats())
                 .toList();
-    }
-
-    /** @param then what else this node does before it stops, after its slots have left */
-    private void coordinate(ShardCoordinatorActor.Plan plan, Leaving then) {
-        ActorRef<Object> actor = spawn(ShardCoordinatorActor.create(plan), "slots");
-        Leaving leaving = () -> {
-            CompletableFuture<Void> left = new CompletableFuture<>();
-            actor.tell(new ShardCoordinatorActor.Leave(left));
-            return left.thenCompose(done -> then.leave());
-        };
-        opened(new Open("", actor, leaving), new CompletableFuture<>());
     }
 
     /**
@@ -354,23 +220,30 @@ public final class Workers {
      * its session.
      */
     public <T> Behavior<T> guard(ActorPath child, Behavior<T> behavior) {
-        AtomicBoolean logged = new AtomicBoolean();
-        Runnable rejected = () -> {
-            if (!logged.getAndSet(true)) {
-                LOG.warn("messages dropped: actor={} reason=the session of its worker may have expired", child);
-            }
-        };
-        for (WorkerRuns each : allRuns()) {
-            Leadership leadership = each.leadershipAbove(child);
-            if (leadership != null) {
-                return LeadershipInterceptor.around(behavior, leadership, each.busy(), rejected);
-            }
-        }
-        throw new IllegalStateException("only an actor below a worker or an entity can be guarded, not " + child);
+        return LeadershipInterceptor.around(behavior, runAbove(child));
     }
 
-    private synchronized List<WorkerRuns> allRuns() {
-        return List.copyOf(runs);
+    /** Returns the leadership of a worker or an entity, or of the one above an actor. */
+    public Leadership leadership(ActorPath actor) {
+        return runAbove(actor).leadership;
+    }
+
+    private SlotRun runAbove(ActorPath actor) {
+        SlotRun current = SlotRun.current();
+        if (current != null) {
+            return current;
+        }
+        for (LocalRegion<?> region : regions()) {
+            SlotRun run = region.runAbove(actor);
+            if (run != null) {
+                return run;
+            }
+        }
+        throw new IllegalStateException("only an actor below a worker or an entity can be guarded, not " + actor);
+    }
+
+    private List<WorkerRuns> allRuns() {
+        return regions().stream().map(LocalRegion::runs).toList();
     }
 
     /** Returns how many workers and slots run here. */
@@ -378,99 +251,9 @@ public final class Workers {
         return allRuns().stream().mapToLong(WorkerRuns::awaited).sum();
     }
 
-    private ActorRef<Object> proxy(Behavior<Object> behavior) {
-        ActorRef<Object> proxy = system.systemActorOf(behavior, actorName("proxy"), SingletonProxyActor.DISPATCHER);
-        proxy.tell(new SingletonProxyActor.Reports(undelivered()));
-        unreachableNodes().add(proxy);
-        return proxy;
-    }
-
-    private synchronized ActorRef<Object> undelivered() {
-        ActorRef<Object> listening = undelivered;
-        if (listening == null) {
-            listening = spawn(UndeliveredActor.create(), "undelivered");
-            undelivered = listening;
-        }
-        return listening;
-    }
-
-    private synchronized UnreachableNodes unreachableNodes() {
-        UnreachableNodes watching = unreachable;
-        if (watching == null) {
-            watching = new UnreachableNodes();
-            unreachable = watching;
-            membership.listen(watching, Runnable::run);
-        }
-        return watching;
-    }
-
-    ActorRef<Object> spawn(Behavior<Object> behavior, String kind) {
-        return system.systemActorOf(behavior, actorName(kind), Props.empty());
-    }
-
-    boolean admits(WorkerSettings<?> settings) {
-        return settings.admits(membership
-                .view()
-                .member(membership.self().name())
-                .map(Member::tags)
-                .orElse(membership.settings().tags())
-                .values());
-    }
-
-    /**
-     * Registers a worker's description, and calls {@code host} when the store has first taken it.
-     */
-    private void describe(
-            String name, String description, List<ActorRef<Object>> proxies, Consumer<LeaderElector.Context> host) {
-        WorkerDescription described = new WorkerDescription(electionContext, name, description, this::isStopping);
-        described.start(verdicts(name, proxies, () -> host.accept(described.context())));
-    }
-
-    private Consumer<String> verdicts(String name, List<ActorRef<Object>> proxies, Runnable host) {
-        AtomicBoolean hosted = new AtomicBoolean();
-        return conflict -> {
-            if (!conflict.isEmpty()) {
-                LOG.error(
-                        "worker refused until no node has the other description: worker={} reason={}", name, conflict);
-            }
-            Object verdict =
-                    conflict.isEmpty() ? new SingletonProxyActor.Follow() : new SingletonProxyActor.Refuse(conflict);
-            proxies.forEach(proxy -> proxy.tell(verdict));
-            if (conflict.isEmpty() && !hosted.getAndSet(true)) {
-                host.run();
-            }
-        };
-    }
-
-    private boolean isStopping() {
-        return stopping;
-    }
-
-    /** Returns the actor that the entry's value names; the dead letters if it cannot be reached. */
-    private SingletonProxyActor.Located<Object> placeOf(LockEntry entry) {
-        String path = entry.value().utf8();
-        String own = system.address().protocol();
-        String why = "";
-        if (!path.contains("@") || !system.address().hasGlobalScope()) {
-            why = "the worker runs on node " + entry.node() + ", and " + (path.contains("@") ? "this" : "that")
-                    + " node has no Akka remoting: remove akka.actor.provider = local;"
-                    + " an actor system of your own includes murmuration-artery.conf";
-        } else if (!path.startsWith(own + ":")) {
-            why = "the worker runs on node " + entry.node() + ", whose actors speak "
-                    + path.substring(0, Math.max(0, path.indexOf(':'))) + ", and those of this node speak " + own
-                    + ": messages cannot pass between the two kinds";
-        }
-        if (!why.isEmpty() && !why.equals(unreachableLogged.getAndSet(why))) {
-            LOG.warn("worker cannot be reached: node={} reason={}", entry.node(), why);
-        }
-        ActorRef<Object> place =
-                why.isEmpty() ? ActorRefResolver.get(system).resolveActorRef(path) : system.deadLetters();
-        return new SingletonProxyActor.Located<>(entry.token(), place, why);
-    }
-
     /**
      * Waits for the code of the application that runs on this node, leaves all elections and
-     * workers, then ends their session.
+     * workers, drains the links, then ends their session.
      *
      * @param limits how long to wait for the code
      * @param leaving how long to wait until others may lead. Actors that still run, and entities
@@ -486,6 +269,7 @@ public final class Workers {
             }
             stopped = end;
             stopping = true;
+            undisturbed = limits.undisturbed();
             entries = new ArrayList<>(open);
         }
         long latestNanos =
@@ -494,7 +278,7 @@ public final class Workers {
         entries.forEach(each -> ending.add(each.leaving().finish()));
         CompletableFuture<?>[] ends =
                 ending.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new);
-        Runnable cancel = timing().after(limits.undisturbed(), () -> allRuns().forEach(WorkerRuns::interrupt));
+        Runnable cancel = timing().after(limits.undisturbed(), () -> regions().forEach(LocalRegion::interrupt));
         CompletionStage<Void> ended = CompletableFuture.allOf(ends);
         ended.thenRun(cancel);
         code.finish(limits.undisturbed(), limits.patience(), timing(), this::leaveAll)
@@ -503,11 +287,53 @@ public final class Workers {
         return end;
     }
 
-    /** Waits for code that has begun after {@link #stop}, and runs no more. */
+    /** Waits for code that has begun after {@link #stop} and for its messages, and runs no more. */
     public CompletionStage<Done> close(Limits limits) {
         code.close();
+        long latestNanos = after(limits.patience());
         return code.finish(limits.undisturbed(), limits.patience(), timing(), () -> {})
-                .thenApply(running -> Done.getInstance());
+                .thenCompose(running -> drainAgain(false, new StopPatience(after(LAST_DRAIN), latestNanos)));
+    }
+
+    /** Waits for the last messages of this node, and reports those that are left. */
+    public CompletionStage<Done> endLinks() {
+        long dueNanos = after(LAST_DRAIN);
+        return drainAgain(true, new StopPatience(dueNanos, dueNanos)).thenApply(done -> {
+            regions().forEach(LocalRegion::close);
+            return done;
+        });
+    }
+
+    private long after(Duration time) {
+        return timing().nowNanos() + Timing.bounded(time).toNanos();
+    }
+
+    private CompletionStage<Done> drainAgain(boolean last, StopPatience patience) {
+        CompletableFuture<Void> drained = new CompletableFuture<>();
+        drain(last, drained);
+        long dueNanos = after(ENDING);
+        await(drained, hasGivenUp ? new StopPatience(dueNanos, dueNanos) : patience);
+        return drained.handle((done, failure) -> Done.getInstance());
+    }
+
+    /** Completes when the messages that were sent so far have ended, and the peers know all. */
+    private void drain(boolean last, CompletableFuture<Void> drained) {
+        regions().forEach(region -> region.drain(last));
+        awaitDrained(drained);
+    }
+
+    private void awaitDrained(CompletableFuture<Void> drained) {
+        if (undrained() == 0) {
+            drained.complete(null);
+        } else if (!drained.isDone()) {
+            timing().after(DRAIN_LOOK, () -> awaitDrained(drained));
+        }
+    }
+
+    private long undrained() {
+        WorkerNode node = workerNode;
+        return regions().stream().mapToLong(LocalRegion::undrained).sum()
+                + (node == null ? 0 : node.remoting().waiting());
     }
 
     /** Holds back the successors of actors that still run, as this node's sessions end now. */
@@ -535,7 +361,10 @@ public final class Workers {
     }
 
     private CompletionStage<Done> left(CompletableFuture<?>[] ends, long running, Duration patience, long latestNanos) {
-        CompletableFuture<Void> all = CompletableFuture.allOf(ends);
+        // An actor that stops may still send to any other, so no link is drained before all have.
+        CompletableFuture<Void> all = new CompletableFuture<>();
+        CompletionStage<Void> ended = CompletableFuture.allOf(ends);
+        ended.whenComplete((done, failure) -> drain(false, all));
         long begunNanos = timing().nowNanos();
         await(all, new StopPatience(begunNanos + Timing.bounded(patience).toNanos(), latestNanos));
         return all.handle((done, failure) -> {
@@ -568,16 +397,21 @@ public final class Workers {
 
     /** Fails {@code ending} if it is not complete when the patience is over. */
     private void await(CompletableFuture<Void> ending, StopPatience patience) {
-        List<EntityStats> types = entityStats();
-        long packing = regions.stream().filter(each -> each.packing().get()).count();
+        List<LocalRegion<?>> regions = regions();
         long nanos = patience.look(
-                awaitedRuns() + packing,
-                types.stream().mapToLong(EntityStats::slotsUnplaced).sum(),
-                types.stream().mapToLong(EntityStats::waiting).sum(),
+                awaitedRuns()
+                        + regions.stream().filter(LocalRegion::isSerializing).count(),
+                regions.stream()
+                        .mapToLong(each -> each.reports().stats().slotsUnplaced())
+                        .sum(),
+                undrained(),
                 timing().nowNanos());
-        if (nanos <= 0) {
+        if (ending.isDone()) {
+            return;
+        } else if (nanos <= 0) {
+            hasGivenUp = true;
             ending.completeExceptionally(new TimeoutException("the workers have not stopped"));
-        } else if (!ending.isDone()) {
+        } else {
             Runnable cancel =
                     timing().after(Duration.ofNanos(Math.min(nanos, LOOK.toNanos())), () -> await(ending, patience));
             CompletionStage<Void> end = ending;

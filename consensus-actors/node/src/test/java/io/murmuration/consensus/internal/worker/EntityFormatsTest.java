@@ -6,10 +6,14 @@ import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
-import io.murmuration.consensus.entity.Envelope;
+import io.murmuration.consensus.entity.Item;
+import io.murmuration.consensus.entity.Link;
+import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.format.FormatList;
 import io.murmuration.consensus.internal.worker.EntityMessage.Batch;
+import io.murmuration.consensus.internal.worker.EntityMessage.Envelope;
 import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
+import io.murmuration.consensus.internal.worker.EntityMessage.LinkFrame;
 import io.murmuration.consensus.internal.worker.EntityMessage.Packed;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** What regions of entities agree on with those of milestone 4, during an upgrade. */
+/** What regions agree on with those of other releases, during an upgrade. */
 class EntityFormatsTest {
 
     private final EntitySerializer serializer = new EntitySerializer();
@@ -45,13 +49,29 @@ class EntityFormatsTest {
     Stream<DynamicTest> messagesAreSentAsReleasedVersionsDo() {
         FormatList formats = FormatList.exchanged("entities");
         Packed packed = new Packed(33, "Add", new byte[] {1, 2, 3}, "asker");
-        add(formats, "batch", "B", new Batch("region", false, List.of(new Envelope<>(5, 77, "Zoë", packed))));
+        add(formats, "batch", "B", new Batch("region", false, List.of(new Envelope(5, 77, "Zoë", packed))));
         add(formats, "returned marker", "B", new Batch("region", true, List.of(Envelope.marker(5, 77))));
         for (Outcome outcome : Outcome.values()) {
-            add(formats, "outcome " + outcome, "F", new Failure(outcome, Reason.DEADLINE, "why"));
+            add(formats, "outcome " + outcome, "F", new Failure(new Loss(outcome, Reason.DEADLINE, "why")));
         }
         for (Reason reason : Reason.values()) {
-            add(formats, "reason " + reason, "F", Failure.dropped(reason, "why"));
+            add(formats, "reason " + reason, "F", new Failure(Loss.dropped(reason, "why")));
+        }
+        Packed bare = new Packed(33, "Add", new byte[] {1, 2, 3}, "");
+        List<Item<EntityMessage>> items = List.of(
+                new Item.Send<>(9, 5, 77, true, "Zoë", bare),
+                new Item.Settled<>(8, null),
+                new Item.Settled<>(7, Loss.unknown(Reason.MACHINE, "why")),
+                new Item.Returned<>(6),
+                new Item.Reply<>("asker", bare),
+                new Item.Leaving<>());
+        add(formats, "items", "L", new LinkFrame("place", new Link.Frame<>(1, 2, 3, 4, 5, 6, Link.Kind.PLAIN, items)));
+        for (Link.Kind kind : Link.Kind.values()) {
+            add(
+                    formats,
+                    "frame " + kind,
+                    "L",
+                    new LinkFrame("place", new Link.Frame<>(1, 2, 3, 4, 0, 6, kind, List.of())));
         }
         return formats.tests();
     }

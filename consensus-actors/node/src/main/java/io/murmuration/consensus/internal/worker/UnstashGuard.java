@@ -1,0 +1,54 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.StashBuffer;
+import io.murmuration.consensus.Leadership;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the leadership before each message of a stash. Akka passes these straight to the behavior
+ * that unstashes them, so the guard around the actor does not see them.
+ */
+public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnstashGuard.class);
+
+    private final Leadership leadership;
+    private final StashBuffer<?> stash;
+
+    private UnstashGuard(Leadership leadership, StashBuffer<?> stash) {
+        super(Object.class);
+        this.leadership = leadership;
+        this.stash = stash;
+    }
+
+    public static <M> Behavior<M> around(Behavior<M> behavior, Leadership leadership, StashBuffer<M> stash) {
+        Behavior<Object> any = behavior.unsafeCast();
+        return Behaviors.intercept(() -> new UnstashGuard(leadership, stash), any)
+                .narrow();
+    }
+
+    @Override
+    public Behavior<Object> aroundReceive(
+            TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        if (leadership.isValid()) {
+            return target.apply(context, message);
+        }
+        LOG.warn(
+                "stashed messages dropped: actor={} count={} reason=the session of its worker may have expired",
+                context.asJava().getSelf().path(),
+                stash.size() + 1);
+        stash.clear();
+        return Behaviors.stopped();
+    }
+
+    /** Akka keeps only one of those that are the same, so they do not pile up. */
+    @Override
+    public boolean isSame(BehaviorInterceptor<Object, Object> other) {
+        return ((Object) other) instanceof UnstashGuard;
+    }
+}

@@ -1,0 +1,123 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.Dropped;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Adapter;
+import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.membership.Membership;
+import io.murmuration.membership.internal.actor.OwnDispatcher;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** What the regions of one node share. It is made with the first of them. Thread-safe. */
+final class WorkerNode {
+
+    private static final String SERIALIZERS = "murmuration.consensus.link-dispatcher";
+
+    private final ActorSystem<?> system;
+    private final Timing timing;
+    private final Executor own;
+    private final Executor serializers;
+    private final Packing packing;
+    private final Replies replies;
+    private final MemberWatch members;
+    private final RemotingQueue remoting;
+    private final List<Placement> placements = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean hurries = new AtomicBoolean();
+
+    /** The number of slots that have used half of their time to stop. */
+    final AtomicInteger overdue = new AtomicInteger();
+
+    WorkerNode(ActorSystem<?> system, Timing timing) {
+        this.system = system;
+        this.timing = timing;
+        own = OwnDispatcher.of(system);
+        serializers = system.dispatchers().lookup(DispatcherSelector.fromConfig(SERIALIZERS));
+        packing = new Packing(system);
+        replies = new Replies(Places.provider(system), packing, system.executionContext());
+        members = new MemberWatch(Membership.get(system), () -> placements.forEach(Placement::membersChanged));
+        Membership.get(system).listen(members, own);
+        remoting = new RemotingQueue(timing, members, packing, replies);
+        // Akka calls such a subscriber on the thread that has dropped the message.
+        ActorRef<Object> drops = Places.register(system, "murmuration-dropped", this::onDropped);
+        system.classicSystem().eventStream().subscribe(Adapter.toClassic(drops), Dropped.class);
+        // An actor system can end without its coordinated shutdown.
+        system.classicSystem().registerOnTermination((Runnable) () -> regions().forEach(LocalRegion::close));
+    }
+
+    private void onDropped(Object event) {
+        if (event instanceof Dropped dropped) {
+            SlotRun run = SlotRun.current();
+            if (dropped.recipient().path().address().hasGlobalScope()) {
+                remoting.onDropped(dropped);
+            } else if (run != null && dropped.reason().startsWith("Stash")) {
+                run.stashFull(dropped.message());
+            }
+        }
+    }
+
+    void add(Placement placement) {
+        placements.add(placement);
+    }
+
+    List<LocalRegion<?>> regions() {
+        return placements.stream().<LocalRegion<?>>map(Placement::region).toList();
+    }
+
+    /** An actor that has to stop may be waiting for the answer to a message of any region. */
+    void hurry() {
+        if (!hurries.getAndSet(true)) {
+            own.execute(() -> {
+                hurries.set(false);
+                regions().forEach(LocalRegion::hurry);
+            });
+        }
+    }
+
+    ActorSystem<?> system() {
+        return system;
+    }
+
+    String name() {
+        return Membership.get(system).self().name();
+    }
+
+    Timing timing() {
+        return timing;
+    }
+
+    long nowNanos() {
+        return timing.nowNanos();
+    }
+
+    /** Returns the toolkit's own threads. */
+    Executor own() {
+        return own;
+    }
+
+    /** Returns the threads for the application's serializers. */
+    Executor serializers() {
+        return serializers;
+    }
+
+    Packing packing() {
+        return packing;
+    }
+
+    Replies replies() {
+        return replies;
+    }
+
+    MemberWatch members() {
+        return members;
+    }
+
+    RemotingQueue remoting() {
+        return remoting;
+    }
+}

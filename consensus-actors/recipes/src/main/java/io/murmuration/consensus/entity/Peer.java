@@ -1,0 +1,38 @@
+package io.murmuration.consensus.entity;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What a region keeps about another one, for as long as their link lasts. */
+final class Peer<C> {
+
+    final String place;
+    final Link<Item<C>> link;
+
+    /** The messages that it has got and not settled or returned, by their numbers. */
+    final Map<Long, Message<C>> open = new LinkedHashMap<>();
+
+    /** The lanes that wait for their turn on the link. */
+    final ArrayDeque<Lane<C>> lanes = new ArrayDeque<>();
+
+    /** The number of messages that have ended as unknown, and that it may still have. */
+    int abandoned;
+
+    boolean isSuspected;
+    boolean isLeaving;
+
+    /** Whether it has sent its last frame. */
+    boolean hasClosed;
+
+    boolean isForgotten;
+
+    Peer(String place, Link<Item<C>> link) {
+        this.place = place;
+        this.link = link;
+    }
+
+    boolean takesMessages() {
+        return !isLeaving && link.isAnswering() && link.hasRoom();
+    }
+}

@@ -1,0 +1,332 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.StashBuffer;
+import akka.dispatch.Futures;
+import akka.pattern.Patterns;
+import akka.persistence.AtomicWrite;
+import akka.persistence.PersistentRepr;
+import akka.persistence.journal.japi.AsyncWriteJournal;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Guards;
+import io.murmuration.consensus.SingletonWorker;
+import io.murmuration.membership.WireMessage;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.concurrent.Future;
+import scala.concurrent.duration.FiniteDuration;
+
+/** A stop is not a kill: actors finish what they have stashed. */
+@Tag("cluster")
+@MurmurationTest(nodes = 3, config = """
+        akka.persistence.journal.plugin = rows
+        akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+        akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+        akka.persistence.typed.stash-capacity = 90
+        rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
+        rows.plugin-dispatcher = akka.actor.default-dispatcher
+        """)
+class StopSignalTest {
+
+    private static final Map<String, List<PersistentRepr>> ROWS = new ConcurrentHashMap<>();
+
+    /** All nodes share it, like a database that answers after 100 ms. */
+    public static final class Journal extends AsyncWriteJournal {
+
+        private <T> Future<T> later(Supplier<T> work) {
+            return Patterns.after(
+                    FiniteDuration.create(100, TimeUnit.MILLISECONDS),
+                    context().system().scheduler(),
+                    context().dispatcher(),
+                    () -> Futures.successful(work.get()));
+        }
+
+        @Override
+        public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(Iterable<AtomicWrite> writes) {
+            return later(() -> {
+                List<Optional<Exception>> results = new ArrayList<>();
+                for (AtomicWrite write : writes) {
+                    write.payload().foreach(rows(write.persistenceId())::add);
+                    results.add(Optional.empty());
+                }
+                return results;
+            });
+        }
+
+        @Override
+        public Future<Void> doAsyncReplayMessages(
+                String id, long from, long to, long max, Consumer<PersistentRepr> replay) {
+            return later(() -> {
+                rows(id).forEach(replay);
+                return null;
+            });
+        }
+
+        @Override
+        public Future<Long> doAsyncReadHighestSequenceNr(String id, long from) {
+            return later(() -> (long) rows(id).size());
+        }
+
+        @Override
+        public Future<Void> doAsyncDeleteMessagesTo(String id, long to) {
+            return Futures.failed(new UnsupportedOperationException());
+        }
+    }
+
+    static final class Cart extends EventSourcedBehavior<Integer, Integer, Integer> {
+
+        Cart(String id) {
+            super(PersistenceId.ofUniqueId(id));
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<Integer, Integer, Integer> commandHandler() {
+            return (size, item) -> Effect().persist(item);
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return (size, item) -> size + 1;
+        }
+    }
+
+    record Step(String kind, @Nullable ActorRef<String> replyTo) implements WireMessage {}
+
+    private final List<String> log = new CopyOnWriteArrayList<>();
+    private Cluster cluster;
+
+    private static List<PersistentRepr> rows(String id) {
+        return ROWS.computeIfAbsent(id, first -> new CopyOnWriteArrayList<>());
+    }
+
+    @BeforeEach
+    void keep(Cluster started) {
+        cluster = started;
+        ROWS.clear();
+    }
+
+    private <M> Entities<M> everywhere(Function<Node, EntityType<M>> type) {
+        cluster.nodes().forEach(node -> node.coordination().entities(type.apply(node)));
+        cluster.time().advance(Duration.ofSeconds(3));
+        return cluster.node(1).coordination().entities(type.apply(cluster.node(1)));
+    }
+
+    private void storesAll(Entities<Integer> carts, int items, Runnable meanwhile) {
+        IntStream.range(0, 6 * items)
+                .forEach(item -> carts.entity("c" + item % 6).tell(item / 6));
+        cluster.time().advance(Duration.ofMillis(250));
+        meanwhile.run();
+        cluster.time().advance(Duration.ofSeconds(20));
+
+        assertThat(ROWS.values())
+                .hasSize(6)
+                .allSatisfy(rows -> assertThat(rows)
+                        .extracting(PersistentRepr::payload)
+                        .isEqualTo(IntStream.range(0, items).boxed().toList()));
+    }
+
+    /** Each needs 8 s for its stash, far more than the deadline of an ordinary actor. */
+    @Test
+    void eventSourcedEntitiesStoreAllCommandsWhenTheirNodeStops() {
+        Entities<Integer> carts =
+                everywhere(node -> EntityType.of("cart", Integer.class, 12, entity -> new Cart(entity.id())));
+
+        storesAll(carts, 80, () -> {
+            cluster.node(2).coordination().stopWorkers(Duration.ofMinutes(1));
+            cluster.faults().leave(cluster.node(3));
+        });
+    }
+
+    @Test
+    void eventSourcedEntitiesStoreAllCommandsWhenThereAreTooManyOfThem() {
+        Entities<Integer> carts =
+                everywhere(node -> EntityType.of("cart", Integer.class, 1, entity -> new Cart(entity.id()))
+                        .withMaxActive(2));
+
+        storesAll(carts, 10, () -> {});
+    }
+
+    @Test
+    void commandsForWhichTheStashHasNoRoomWaitAndAreStoredInOrder() {
+        Entities<Integer> carts =
+                everywhere(node -> EntityType.of("cart", Integer.class, 12, entity -> new Cart(entity.id())));
+
+        storesAll(carts, 150, () -> cluster.node(2).coordination().stopWorkers(Duration.ofMinutes(1)));
+    }
+
+    private ActorRef<String> singleton(Behavior<String> behavior) {
+        ActorRef<String> worker = cluster.node(1)
+                .coordination()
+                .singleton(SingletonWorker.of("it", String.class, token -> {
+                    log.add("starts");
+                    return behavior;
+                }));
+        cluster.await("it starts", () -> log.contains("starts"));
+        return worker;
+    }
+
+    private void handOver(Duration andWait) {
+        cluster.await(cluster.node(1).coordination().handOver("it"));
+        cluster.time().advance(andWait);
+    }
+
+    @Test
+    void aSupervisorInItsBackoffFirstHandlesWhatItHasStashed() {
+        Behavior<String> failing = Behaviors.receiveMessage(text -> {
+            if (text.equals("fail")) {
+                throw new IllegalStateException("as the test wants");
+            }
+            log.add(text);
+            return Behaviors.same();
+        });
+        Duration pause = Duration.ofSeconds(5);
+        ActorRef<String> worker = singleton(
+                Behaviors.supervise(failing).onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0)));
+        List.of("fail", "one", "two").forEach(worker::tell);
+
+        handOver(Duration.ofSeconds(6));
+
+        assertThat(log).containsExactly("starts", "one", "two", "starts");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anActorThatDoesNotKnowTheSignalStopsAtOnce(boolean ignores) {
+        Behavior<String> nothing = ignores ? Behaviors.ignore() : Behaviors.empty();
+        singleton(Behaviors.supervise(nothing).onFailure(SupervisorStrategy.restart()));
+
+        handOver(Duration.ofMillis(200));
+
+        assertThat(log).containsExactly("starts", "starts");
+    }
+
+    @Test
+    void anActorThatSwallowsAllSignalsStopsAfterThreeSeconds() {
+        singleton(Behaviors.receive((context, text) -> Behaviors.same(), (context, signal) -> Behaviors.same()));
+
+        handOver(Duration.ofMillis(2_500));
+        assertThat(log).containsExactly("starts");
+        cluster.time().advance(Duration.ofSeconds(1));
+        assertThat(log).containsExactly("starts", "starts");
+    }
+
+    private EntityType<Step> orders(Node node) {
+        return EntityType.<Step>of(
+                        "order", Step.class, 8, entity -> Behaviors.withStash(100, stash -> idle(node, stash)))
+                .withStopMessage(new Step("stop", null), Duration.ofSeconds(3));
+    }
+
+    /** Works for 100 ms, asks another entity, and stashes until the answer. */
+    private Behavior<Step> idle(Node node, StashBuffer<Step> stash) {
+        return Behaviors.receive((context, step) -> {
+            if (step.kind().equals("stop")) {
+                return Behaviors.stopped();
+            } else if (step.replyTo() != null) {
+                step.replyTo().tell("answer");
+                return Behaviors.same();
+            }
+            context.scheduleOnce(Duration.ofMillis(100), context.getSelf(), new Step("loaded", null));
+            return Behaviors.receiveMessage(next -> {
+                if (next.kind().equals("loaded")) {
+                    context.pipeToSelf(
+                            node.coordination()
+                                    .entities(orders(node))
+                                    .entity(step.kind())
+                                    .<String>ask(replyTo -> new Step("question", replyTo), Duration.ofMinutes(1)),
+                            (answer, failure) -> new Step(failure == null ? answer : "failed", null));
+                } else if (next.kind().equals("answer")) {
+                    log.add("done");
+                    return Guards.unstashAll(stash, idle(node, stash));
+                } else {
+                    stash.stash(next);
+                }
+                return Behaviors.same();
+            });
+        });
+    }
+
+    @Test
+    void entitiesThatAskOthersGetTheirAnswersWhileTwoNodesStop() {
+        Entities<Step> orders = everywhere(this::orders);
+        for (int work = 0; work < 120; work++) {
+            orders.entity("order " + work % 12).tell(new Step("stock " + work % 17, null));
+        }
+        cluster.time().advance(Duration.ofMillis(50));
+
+        cluster.node(2).coordination().stopWorkers(Duration.ofMinutes(1));
+        cluster.node(3).coordination().stopWorkers(Duration.ofMinutes(1));
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        assertThat(log).hasSize(120);
+    }
+
+    @Test
+    void aGuardedUnstashBeginsNoMessageAfterTheSession() {
+        Semaphore database = new Semaphore(0);
+        List<Node> hosts = new CopyOnWriteArrayList<>();
+        Entities<String> accounts = everywhere(node -> EntityType.<String>of("account", String.class, 1, entity -> {
+                    hosts.add(node);
+                    Behavior<String> active = Behaviors.receiveMessage(payment -> {
+                        log.add(payment);
+                        database.acquire();
+                        log.add("valid: " + entity.isValid());
+                        return Behaviors.same();
+                    });
+                    return Behaviors.withStash(
+                            10,
+                            stash -> Behaviors.receive(
+                                    (context, payment) -> {
+                                        stash.stash(payment);
+                                        return stash.size() < 3 ? Behaviors.same() : Guards.unstashAll(stash, active);
+                                    },
+                                    (context, signal) -> Behaviors.unhandled()));
+                })
+                .withDispatcher(DispatcherSelector.blocking()));
+        List.of("first", "second", "third").forEach(accounts.entity("ann")::tell);
+        cluster.await("the first payment", () -> log.size() == 1);
+        cluster.faults().isolate(hosts.get(0));
+        cluster.time().advance(Duration.ofSeconds(6));
+
+        database.release(3);
+
+        Entities<String> cutOff = hosts.get(0)
+                .coordination()
+                .entities(EntityType.of("account", String.class, 1, entity -> Behaviors.ignore()));
+        cluster.await("the entity has ended", () -> cutOff.stats().slotsHere() == 0);
+        assertThat(log).containsExactly("first", "valid: false");
+    }
+}
