@@ -61,16 +61,18 @@ export class Entities {
     this.id = element('input', {type: 'search', size: 30, oninput: reload});
     this.places = new Table('', 'Name', '#Slot', 'Node');
     this.places.element.hidden = true;
-    this.here = new Table('', 'Type', '#Slots', '#Active', '#Started', '#Waiting', '#Dropped', 'State');
+    this.here = new Table('', 'Type', '#Slots', '#Active', '#Started', '#Waiting', '#Dropped', '#Unknown', 'State');
+    this.workers = new Table('', 'Worker', '#Slots', '#Waiting', '#Dropped', '#Unknown', 'State');
     this.element = element('div', {}, element('h2', {}, 'Entities and sharded workers'), this.types.element,
         element('form', {role: 'search', onsubmit: (event) => event.preventDefault()},
             element('label', {}, 'Find the node of an id', this.id)),
-        this.places.element, element('h2', {}, 'Entities of this node'), this.here.element);
+        this.places.element, element('h2', {}, 'Entities of this node'), this.here.element,
+        element('h2', {}, 'Workers of this node'), this.workers.element);
   }
 
   async refresh() {
     const id = this.id.value || undefined;
-    const {self, types, here} = await get('/entities', {id});
+    const {self, types, here, workers} = await get('/entities', {id});
     this.types.show(count(types.reduce((sum, type) => sum + type.slots, 0), 'slot'), types.map((type) => {
       const [level, word] = !type.in_use ? ['quiet', 'not in use']
         : type.unplaced ? ['bad', `${count(type.unplaced, 'slot')} without a node`]
@@ -84,9 +86,16 @@ export class Entities {
     this.places.show(id ? `The id ${id}` : '', (id ? types : []).map(({name, place}) =>
       ({key: name, values: [name, place.slot, place.node || 'runs nowhere']})));
     this.here.show(`${self} has described ${count(here.length, 'type')}`, here.map((type) => {
-      const values = [type.name, type.slots, type.active, type.started, type.waiting, type.dropped, type.refusal];
+      const values = [type.name, type.slots, type.active, type.started, type.waiting, type.dropped, type.unknown,
+        type.refusal];
       return {key: type.name, values,
-        cells: () => values.with(6, type.refusal ? state('bad', `refused: ${type.refusal}`) : state('ok', 'accepted'))};
+        cells: () => values.with(7, type.refusal ? state('bad', `refused: ${type.refusal}`) : state('ok', 'accepted'))};
+    }));
+    this.workers.show(`${self} has described ${count(workers.length, 'worker')}`, workers.map((worker) => {
+      const [level, word] = worker.refusal ? ['bad', `refused: ${worker.refusal}`]
+        : worker.unplaced ? ['bad', `${count(worker.unplaced, 'slot')} out of reach`] : ['ok', 'in reach'];
+      const values = [worker.name, worker.slots, worker.waiting, worker.dropped, worker.unknown, word];
+      return {key: worker.name, values, cells: () => values.with(5, state(level, word))};
     }));
   }
 }

@@ -28,14 +28,20 @@ final class EntityRoutes {
             throw new IllegalArgumentException("parameter 'id' is empty");
         }
         List<SlotPlaces> types = SlotPlaces.read(store, node.store().orElseThrow(), name);
-        List<EntityStats> here = store.coordination().entityStats().stream()
-                .filter(each -> name.isEmpty() || each.name().equals(name))
-                .toList();
+        List<EntityStats> here = named(name, store.coordination().entityStats());
+        List<EntityStats> workers = named(name, store.coordination().workerStats());
         return new Listing(null, json -> {
             json.writeStringField("self", node.view().self());
             Listing.of("types", types, each -> json(each, id)).content().write(json);
             Listing.of("here", here, EntityRoutes::json).content().write(json);
+            Listing.of("workers", workers, EntityRoutes::json).content().write(json);
         });
+    }
+
+    private static List<EntityStats> named(String name, List<EntityStats> all) {
+        return all.stream()
+                .filter(each -> name.isEmpty() || each.name().equals(name))
+                .toList();
     }
 
     private static ObjectNode json(SlotPlaces type, Optional<String> id) {
@@ -74,6 +80,7 @@ final class EntityRoutes {
                 .put("started", stats.started())
                 .put("waiting", stats.waiting())
                 .put("dropped", stats.dropped())
-                .put("refusal", stats.refusal());
+                .put("refusal", stats.refusal())
+                .put("unknown", stats.unknown());
     }
 }

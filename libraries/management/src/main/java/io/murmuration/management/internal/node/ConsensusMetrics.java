@@ -179,20 +179,37 @@ final class ConsensusMetrics {
     }
 
     private static void addWorkers(List<Metric> to, List<Worker> workers) {
-        List<Sample> running = new ArrayList<>();
-        List<Sample> restarts = new ArrayList<>();
-        for (Worker worker : workers) {
-            Map<String, String> label = Map.of("worker", worker.name());
-            running.add(new Sample(label, worker.running()));
-            restarts.add(new Sample(label, (double) worker.restarts()));
-        }
         to.add(new Metric(
-                "murmuration_worker_running", Kind.GAUGE, "1 if the worker runs on this node, else 0", running));
+                "murmuration_worker_running",
+                Kind.GAUGE,
+                "1 if the worker runs on this node, else 0",
+                ofWorkers(workers, Worker::running)));
         to.add(new Metric(
                 "murmuration_worker_restarts_total",
                 Kind.COUNTER,
                 "Times the worker was started again after it had ended by itself",
-                restarts));
+                ofWorkers(workers, Worker::restarts)));
+        to.add(new Metric(
+                "murmuration_worker_messages_waiting",
+                Kind.GAUGE,
+                "Messages that wait for a slot, another node or the worker",
+                ofWorkers(workers, Worker::waiting)));
+        to.add(new Metric(
+                "murmuration_worker_messages_dropped_total",
+                Kind.COUNTER,
+                "Messages of this node that were dropped",
+                ofWorkers(workers, Worker::dropped)));
+        to.add(new Metric(
+                "murmuration_worker_messages_unknown_total",
+                Kind.COUNTER,
+                "Messages of this node that may have been handled or not",
+                ofWorkers(workers, Worker::unknown)));
+    }
+
+    private static List<Sample> ofWorkers(List<Worker> workers, ToDoubleFunction<Worker> value) {
+        return workers.stream()
+                .map(worker -> new Sample(Map.of("worker", worker.name()), value.applyAsDouble(worker)))
+                .toList();
     }
 
     private static void addBackups(List<Metric> to, Backups backups) {

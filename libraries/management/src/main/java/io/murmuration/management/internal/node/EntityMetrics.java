@@ -25,7 +25,7 @@ final class EntityMetrics {
                 first.gauge("murmuration_entity_slots_here", "Slots that run on this node", EntityStats::slotsHere),
                 first.gauge(
                         "murmuration_entity_slots_unplaced",
-                        "Slots that run nowhere, or on a node that is suspected to have failed",
+                        "Slots that run nowhere, are stopping, or run on a node that does not answer",
                         EntityStats::slotsUnplaced),
                 first.gauge("murmuration_entities_active", "Entities that run on this node", EntityStats::active),
                 first.counter(
@@ -36,8 +36,12 @@ final class EntityMetrics {
                         EntityStats::waiting),
                 first.counter(
                         "murmuration_entity_messages_dropped_total",
-                        "Messages that this node dropped",
+                        "Messages of this node that were dropped",
                         EntityStats::dropped),
+                first.counter(
+                        "murmuration_entity_messages_unknown_total",
+                        "Messages of this node that may have been handled or not",
+                        EntityStats::unknown),
                 first.gauge(
                         "murmuration_entity_type_refused",
                         "1 if the store has another description of the type than this node, else 0",

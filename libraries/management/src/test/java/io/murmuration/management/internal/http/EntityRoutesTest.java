@@ -72,7 +72,8 @@ class EntityRoutesTest {
                 () -> ask("/entities?name=cart"),
                 "{self:alpha,types:[{name:cart,kind:entities,in_use:true,slots:8,unplaced:0,"
                         + "nodes:[{node:alpha,slots:8}]}],"
-                        + "here:[{name:cart,slots:8,unplaced:0,active:2,started:2,waiting:0,dropped:0,refusal:}]}");
+                        + "here:[{name:cart,slots:8,unplaced:0,active:2,started:2,waiting:0,dropped:0,refusal:,"
+                        + "unknown:0}],workers:[]}");
         until(
                 EntityRoutesTest::metrics,
                 "murmuration_entity_slots_here{type=\"cart\"} 8",
@@ -86,8 +87,9 @@ class EntityRoutesTest {
     }
 
     @Test
-    void singletonsAndUnknownNamesAreNotListed() throws IOException {
-        assertThat(ask("/entities")).doesNotContain("billing", "#");
+    void singletonsAreListedOnlyAsWorkersOfThisNode() throws IOException {
+        assertThat(ask("/entities")).doesNotContain("#");
+        assertThat(ask("/entities?name=billing")).contains("types:[],here:[],workers:[{name:billing,");
         assertThat(ask("/entities?name=car")).contains("types:[],here:[]");
     }
 

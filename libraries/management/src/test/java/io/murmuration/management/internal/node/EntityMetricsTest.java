@@ -14,7 +14,7 @@ class EntityMetricsTest {
     @Test
     void eachFigureHasItsMetricForTheFirstHundredTypes() {
         List<Metric> metrics = EntityMetrics.of(IntStream.range(0, 130)
-                .mapToObj(i -> new EntityStats("t" + i, 256, 2, 3, 4, 5, 6, 7, "differs"))
+                .mapToObj(i -> new EntityStats("t" + i, 256, 2, 3, 4, 5, 6, 7, "differs", 8))
                 .toList());
 
         assertThat(metrics)
@@ -27,6 +27,7 @@ class EntityMetricsTest {
                         "murmuration_entities_started_total 100 of 5",
                         "murmuration_entity_messages_waiting 100 of 6",
                         "murmuration_entity_messages_dropped_total 100 of 7",
+                        "murmuration_entity_messages_unknown_total 100 of 8",
                         "murmuration_entity_type_refused 100 of 1",
                         "murmuration_entity_types_left_out 1 of 30");
     }
