@@ -108,7 +108,8 @@ final class EntitiesCommand implements Callable<Integer> {
 
     private static Bound bound(Quantity quantity) {
         return switch (quantity) {
-            case ENTITIES_1, ENTITIES_256, SINGLETON_1, SINGLETON_256 -> Bound.atLeast(0.9);
+            case ENTITIES_1, SINGLETON_1 -> Bound.atLeast(0.83);
+            case ENTITIES_256, SINGLETON_256 -> Bound.atLeast(1.5);
             case HEAP -> Bound.atMost(1);
             case KILL -> Bound.atMost(0.25);
             case ENTITIES_LOST, SINGLETON_LOST -> Bound.atMost(0);

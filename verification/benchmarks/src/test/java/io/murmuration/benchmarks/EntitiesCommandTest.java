@@ -18,10 +18,10 @@ class EntitiesCommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ENTITIES_1, 90, 89",
-        "ENTITIES_256, 90, 89",
-        "SINGLETON_1, 90, 89",
-        "SINGLETON_256, 90, 89",
+        "ENTITIES_1, 83, 82",
+        "ENTITIES_256, 150, 149",
+        "SINGLETON_1, 83, 82",
+        "SINGLETON_256, 150, 149",
         "HEAP, 100, 101",
         "KILL, 25, 26"
     })

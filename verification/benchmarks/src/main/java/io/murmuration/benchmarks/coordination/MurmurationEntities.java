@@ -45,7 +45,7 @@ final class MurmurationEntities {
     }
 
     private static void report(WorkerEvent event) {
-        if (event instanceof WorkerEvent.Dropped) {
+        if (event instanceof WorkerEvent.Dropped || event instanceof WorkerEvent.Unknown) {
             System.err.println(event);
         }
     }

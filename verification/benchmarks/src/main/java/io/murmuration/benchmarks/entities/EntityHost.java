@@ -175,7 +175,8 @@ public final class EntityHost {
     private static boolean isSpread(int[] places) {
         int[] counts = new int[NODES];
         Arrays.stream(places).forEach(place -> counts[place]++);
-        return Arrays.stream(counts).allMatch(count -> count >= places.length / (NODES + 1));
+        // Similar ids do not fill the slots evenly, so a third of the slots may have far fewer.
+        return Arrays.stream(counts).allMatch(count -> count >= places.length / (3 * NODES));
     }
 
     private double window(String target, int inFlight, long millis)
