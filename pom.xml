@@ -111,7 +111,7 @@
       CONTRIBUTING.md explains the tags.
     -->
     <groups>any()</groups>
-    <excludedGroups>slow,faults,rollouts,simulations,planted-bugs,upgrades,mixed-clusters,operation,release,pekko,etcd,zookeeper,consul,long</excludedGroups>
+    <excludedGroups>slow,faults,rollouts,simulations,planted-bugs,upgrades,mixed-clusters,operation,release,pekko,etcd,zookeeper,consul,messages,outages,long</excludedGroups>
     <test.untagged.phase>test</test.untagged.phase>
     <test.tagged.phase>integration-test</test.tagged.phase>
     <!-- The formatter and the linters. What runs in the phase `none` does not run, nor is its plugin downloaded. -->
@@ -166,6 +166,7 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-agent</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor_${scala.binary}</artifactId><version>${akka.version}</version></dependency>
       <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-actor-typed_${scala.binary}</artifactId><version>${akka.version}</version></dependency>
+      <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-typed_${scala.binary}</artifactId><version>${akka.version}</version></dependency>
       <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-coordination_${scala.binary}</artifactId><version>${akka.version}</version></dependency>
       <dependency>
         <groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-typed_${scala.binary}</artifactId><version>${akka.version}</version>

@@ -58,6 +58,13 @@
       <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope>
       <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
     </dependency>
+    <!-- Event-sourced entities. The journal names an older Akka. -->
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-typed_2.13</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-query_2.13</artifactId><version>${akka.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>com.lightbend.akka</groupId><artifactId>akka-persistence-jdbc_2.13</artifactId><version>5.2.1</version><scope>test</scope>
+      <exclusions><exclusion><groupId>com.typesafe.akka</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- The models of Kubernetes, which have a Jackson of their own. -->
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>8.0.0</version><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>8.0.0</version><scope>test</scope></dependency>

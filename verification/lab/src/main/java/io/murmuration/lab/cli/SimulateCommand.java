@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             SimulateStackCommand.class,
             SimulateDeploymentsCommand.class,
             SimulateSpaceCommand.class,
+            SimulateActorsCommand.class,
             SimulateScenarioCommand.class,
             SimulateAlgorithmsCommand.class,
             SimulateCompareCommand.class

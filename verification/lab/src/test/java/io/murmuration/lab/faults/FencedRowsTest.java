@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lock holders that are paused or killed while they change rows of a real PostgreSQL. */
-@Tag("faults")
+@Tag("outages")
 @Tag("process")
 @ExtendWith(WholeMachine.class)
 class FencedRowsTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code simulate scenario pause-under-lock} with a real process that is paused. */
 @Tag("real-time")
-@Tag("faults")
+@Tag("outages")
 class PauseUnderLockTest {
 
     private static final long PATIENCE_SECONDS = 150;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Each refusal says what to do, and nothing else changes.
  */
 @Tag("process")
-@Tag("faults")
+@Tag("outages")
 @ExtendWith(WholeMachine.class)
 class RefusedConnectionsTest extends ThreeSecuredNodes {
 

@@ -31,7 +31,7 @@ import picocli.CommandLine;
  * do, and nothing else changes.
  */
 @Tag("process")
-@Tag("faults")
+@Tag("outages")
 @ExtendWith(WholeMachine.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RefusedUsersTest extends ThreeSecuredNodes {

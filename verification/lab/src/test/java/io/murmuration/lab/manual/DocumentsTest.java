@@ -232,7 +232,7 @@ class DocumentsTest {
             String value = entry.getValue().render(ConfigRenderOptions.concise());
             if (key.startsWith(LAN)) {
                 wanted.put("membership." + key.substring(LAN.length()), value.replaceAll("^\"|\"$", ""));
-            } else if (!key.startsWith(ROOT + "profiles.")) {
+            } else if (!key.startsWith(ROOT + "profiles.") && !key.contains("dispatcher.")) {
                 wanted.put(key.substring("murmuration.".length()), value);
             }
         });

@@ -11,6 +11,7 @@ final class PlantedSimulator {
     private static final String STACK = "io.murmuration.lab.stack.StackSeeds";
     private static final String DEPLOYMENTS = "io.murmuration.lab.deploy.DeploySeeds";
     private static final String SPACE = "io.murmuration.lab.space.SpaceSeeds";
+    private static final String ACTORS = "io.murmuration.lab.actors.ActorsSeeds";
     private static final String MODELS = "io.murmuration.lab.compare.AlgorithmSeeds";
 
     private final SeedSimulator simulator;
@@ -43,6 +44,11 @@ final class PlantedSimulator {
     /** Returns that of finite disks and heaps. */
     static PlantedSimulator ofSpaceWith(Sources sources, Bug bug) {
         return new PlantedSimulator(SPACE, MemoryCompiler.compile(sources.with(bug)));
+    }
+
+    /** Returns that of workers and entities. */
+    static PlantedSimulator ofActorsWith(Sources sources, Bug bug) {
+        return new PlantedSimulator(ACTORS, MemoryCompiler.compile(sources.with(bug)));
     }
 
     /** Returns that of the model which the bug names as its pitfall. */

@@ -42,6 +42,7 @@ final class Sources {
             "io.murmuration.consensus.",
             "io.murmuration.config.rollout.",
             "io.murmuration.services.",
+            "io.murmuration.lab.actors.",
             "io.murmuration.lab.algorithms.",
             "io.murmuration.lab.compare.",
             "io.murmuration.lab.deploy.",

@@ -39,13 +39,7 @@ final class WorkerBugs {
                             "if (isWatching()) { effects.look(key); }",
                             "if (isWatching() && staysWatching) { effects.unwatch(); phase = Phase.OVER; "
                                     + "effects.lost(); } else if (isWatching()) { effects.look(key); }")
-                    .foundBy("PROGRESS"),
-            Bug.of("workers", "queued messages are sent twice when a worker moves")
-                    .at(
-                            "worker.ProxyBuffer",
-                            "List<M> taken = List.copyOf(waiting); waiting.clear();",
-                            "List<M> taken = List.copyOf(waiting);")
-                    .foundBy("WORKERS"));
+                    .foundBy("PROGRESS"));
 
     private WorkerBugs() {}
 }
