@@ -36,6 +36,10 @@ final class OwnSystem {
             """.formatted(OwnScheduler.class.getName());
 
     private static final Duration REMOTING_PATIENCE = Duration.ofSeconds(10);
+
+    /** An actor that has not ended so long after that is stuck. */
+    private static final Duration ACTORS_PATIENCE = Duration.ofSeconds(15);
+
     private static final String EXTENSIONS = "akka.library-extensions";
     private static final String TYPED_EXTENSIONS = "akka.actor.typed.library-extensions";
 
@@ -113,19 +117,30 @@ final class OwnSystem {
     }
 
     /**
-     * Ends the actor system and waits for that. On the thread that completes the futures of nodes
-     * and calls their listeners it does not wait, as nothing would end then.
+     * Ends the actor system and waits for that, but not for ever for an actor that outlives its
+     * node. On the thread that completes the futures of nodes and calls their listeners it does not
+     * wait, as nothing would end then.
      */
     static void terminate(ActorSystem<?> system) {
+        CompletableFuture<Done> overdue = new CompletableFuture<>();
         CoordinatedShutdown.get(system)
                 .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "murmuration-end-remoting", () -> {
+                    system.scheduler()
+                            .scheduleOnce(
+                                    REMOTING_PATIENCE.plus(ACTORS_PATIENCE),
+                                    () -> overdue.complete(Done.getInstance()),
+                                    OwnDispatcher.of(system));
                     system.scheduler()
                             .scheduleOnce(REMOTING_PATIENCE, () -> abandonRemoting(system), OwnDispatcher.of(system));
                     return CompletableFuture.completedFuture(Done.getInstance());
                 });
         system.terminate();
         if (!EventLoop.runsThisThread()) {
-            system.getWhenTerminated().toCompletableFuture().join();
+            CompletableFuture<Done> ended = system.getWhenTerminated().toCompletableFuture();
+            CompletableFuture.anyOf(ended, overdue).join();
+            if (!ended.isDone()) {
+                system.log().warn("this node has stopped, but its actor system waits for an actor that is busy");
+            }
         }
     }
 

@@ -78,8 +78,8 @@ public final class SingletonWorker<M> {
      * still runs at the deadline, or when its session may expire.
      *
      * <p>Without a stop message, the worker gets Akka's stop signal in the same way, with a
-     * deadline of 3 s. The signal stops an ordinary actor at once. Akka's persistence and
-     * supervision first finish what they have stashed, within a minute.
+     * deadline of 3 s. The signal stops an ordinary actor at once. A persistent one first finishes
+     * its write, within a minute.
      */
     public SingletonWorker<M> withStopMessage(M message, Duration deadline) {
         return with(settings.withStopMessage(message, deadline));

@@ -208,6 +208,33 @@ class RemoteMessagesTest {
     }
 
     @Test
+    void anAskGetsTheFirstOfTwoReplies() {
+        List<CompletionStage<Object>> replies = IntStream.range(0, 200)
+                .mapToObj(ask -> entities.entity("id " + ask).<Object>ask(replyTo -> new Burst(2, replyTo), PATIENCE))
+                .toList();
+
+        assertThat(replies).allMatch(reply -> ((Row) get(reply)).number() == 0);
+    }
+
+    @Test
+    void theDispatcherOfTheParentIsNotTheToolkitsOwn() {
+        EntityType<Echo> type = EntityType.<Echo>of(
+                        "parent",
+                        Echo.class,
+                        1,
+                        entity -> Behaviors.receiveMessage(echo -> {
+                            echo.replyTo().tell(Thread.currentThread().getName());
+                            return Behaviors.same();
+                        }))
+                .withDispatcher(DispatcherSelector.sameAsParent());
+
+        Object thread =
+                get(host.coordination.entities(type).entity("ann").ask(replyTo -> new Echo("", replyTo), PATIENCE));
+
+        assertThat(thread).asString().contains("default-dispatcher");
+    }
+
+    @Test
     void aDispatcherWithoutThreadsFailsEachAsk() {
         EntityType<String> type = EntityType.<String>of("threadless", String.class, 1, entity -> Behaviors.ignore())
                 .withDispatcher(DispatcherSelector.fromConfig("empty"));

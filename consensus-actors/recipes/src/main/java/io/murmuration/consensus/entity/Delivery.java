@@ -1,5 +1,8 @@
 package io.murmuration.consensus.entity;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A message at its receiver. Other threads may read its content and place.
  *
@@ -8,18 +11,34 @@ package io.murmuration.consensus.entity;
 public final class Delivery<C> {
 
     final Peer<C> from;
-    final Item.Send<C> message;
+    final long number;
+    final int slot;
+    final long token;
+    final boolean urgent;
+    final String id;
+    private @Nullable C content;
 
-    /** Whether its sender has been told what became of it. */
+    /** True once the sender has been told how the message has ended. */
     boolean isSettled;
 
     Delivery(Peer<C> from, Item.Send<C> message) {
         this.from = from;
-        this.message = message;
+        number = message.number();
+        slot = message.slot();
+        token = message.token();
+        urgent = message.urgent();
+        id = message.id();
+        content = message.content();
     }
 
+    /** Returns the content, until it has been handled. */
     public C content() {
-        return message.content();
+        return Objects.requireNonNull(content);
+    }
+
+    /** The application may keep the address for the reply, and this object with it. */
+    void forgetContent() {
+        content = null;
     }
 
     /** Returns the place of its sender. */

@@ -19,6 +19,8 @@ final class Lane<C> {
     /** The number of sent messages that have neither ended nor been returned. */
     int open;
 
+    long openBytes;
+
     /** The number of its places in the buffer. */
     int counted;
 

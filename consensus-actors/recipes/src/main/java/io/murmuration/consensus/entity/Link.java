@@ -213,7 +213,7 @@ public final class Link<I> {
         return isNew;
     }
 
-    /** The other end has to answer anew before it counts as answering. */
+    /** Earlier answers no longer count: the other end must echo a later frame. */
     void doubt() {
         doubted = serial;
     }

@@ -70,6 +70,7 @@ public final class LinkReports {
     private final String self;
     private final int patienceTicks;
     private final SortedMap<String, String> own = new TreeMap<>();
+    private List<String> nodes = List.of();
     private Set<String> candidates = new LinkedHashSet<>();
     private Map<String, String> excluded = new LinkedHashMap<>();
     private int turn;
@@ -82,6 +83,7 @@ public final class LinkReports {
 
     /** Takes the entries of all nodes, in the order of their keys. */
     public void seen(List<Entry> entries) {
+        nodes = entries.stream().map(Entry::place).toList();
         candidates = new LinkedHashSet<>();
         entries.stream().filter(Entry::isCandidate).forEach(entry -> candidates.add(entry.place()));
         excluded = new LinkedHashMap<>();
@@ -130,23 +132,32 @@ public final class LinkReports {
         }
     }
 
+    /** Returns a candidate to name in place of a silent one; null if none is known yet. */
     private @Nullable String reachable(Links links, String silent) {
-        List<String> others = new ArrayList<>(candidates);
-        others.removeIf(place -> place.equals(silent) || place.equals(self) || !isUsable(place));
-        if (others.isEmpty()) {
-            return candidates.contains(self) ? self : null;
+        List<String> others = new ArrayList<>(nodes);
+        others.removeIf(place -> place.equals(silent) || place.equals(self));
+        List<String> usable = others.stream().filter(this::isUsable).toList();
+        if (!usable.isEmpty()) {
+            return answering(links, usable, own.get(silent));
+        } else if (candidates.contains(self)) {
+            // A node that nobody answers is probably the one that is cut off.
+            return others.isEmpty() || answering(links, others, null) != null ? self : null;
         }
-        String named = own.get(silent);
-        String found = named != null && others.contains(named) && links.answers(named)
+        // The report that excludes such a candidate may be that of the silent node.
+        return answering(links, others.stream().filter(candidates::contains).toList(), own.get(silent));
+    }
+
+    private @Nullable String answering(Links links, List<String> places, @Nullable String named) {
+        String found = named != null && places.contains(named) && links.answers(named)
                 ? named
-                : others.stream().filter(links::answers).findFirst().orElse(null);
+                : places.stream().filter(links::answers).findFirst().orElse(null);
         if (found != null) {
             links.probe(found);
             return found;
         }
-        for (int probes = 0; probes < PROBES_PER_TICK; probes++) {
-            turn = (turn + 1) % others.size();
-            links.probe(others.get(turn));
+        for (int probes = 0; probes < Math.min(PROBES_PER_TICK, places.size()); probes++) {
+            turn = (turn + 1) % places.size();
+            links.probe(places.get(turn));
         }
         return null;
     }

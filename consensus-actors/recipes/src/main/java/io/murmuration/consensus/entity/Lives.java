@@ -122,7 +122,7 @@ final class Lives<C, A> {
     /** Returns the messages that wait for slots to start, as none will. */
     void leave() {
         for (Slot slot : slots) {
-            List.copyOf(slot.early).forEach(each -> close(slot.number, each.message.token()));
+            List.copyOf(slot.early).forEach(each -> close(slot.number, each.token));
         }
     }
 
@@ -141,7 +141,7 @@ final class Lives<C, A> {
     void settle(Delivery<C> delivery, @Nullable Loss loss) {
         if (release(delivery)) {
             int bytes = loss == null ? 0 : 3 * loss.why().length();
-            peers.add(delivery.from, new Item.Settled<>(delivery.message.number(), loss), bytes);
+            peers.add(delivery.from, new Item.Settled<>(delivery.number, loss), bytes);
         }
     }
 
@@ -156,14 +156,13 @@ final class Lives<C, A> {
 
     private void giveBack(Delivery<C> delivery) {
         release(delivery);
-        Item.Send<C> message = delivery.message;
         if (delivery.from.hasClosed) {
             // Its sender has stopped, and is certain not to send it again.
-            outbox.send(message.slot(), message.id(), message.content());
+            outbox.add(delivery.slot, delivery.id, delivery.content());
         } else if (delivery.from.isForgotten) {
-            effects.ended(message.slot(), message.content(), NO_SENDER);
+            effects.ended(delivery.slot, delivery.content(), NO_SENDER);
         } else {
-            peers.add(delivery.from, new Item.Returned<>(message.number()), 0);
+            peers.add(delivery.from, new Item.Returned<>(delivery.number), 0);
         }
     }
 
@@ -193,9 +192,9 @@ final class Lives<C, A> {
         List<Delivery<C>> early = List.copyOf(slot.early);
         slot.early.clear();
         for (Delivery<C> each : early) {
-            if (each.message.token() <= slot.over) {
+            if (each.token <= slot.over) {
                 giveBack(each);
-            } else if (each.message.token() == slot.token) {
+            } else if (each.token == slot.token) {
                 accept(slot, each);
             } else {
                 slot.early.add(each);
@@ -249,7 +248,7 @@ final class Lives<C, A> {
                 overtake(slot, all -> true);
             } else if (slot.phase == Phase.DRAINING && nowNanos - slot.overdueNanos >= 0) {
                 slot.phase = Phase.OVERDUE;
-                overtake(slot, each -> !each.message.urgent());
+                overtake(slot, each -> !each.urgent);
                 effects.overdue(slot.number);
                 effects.wakeAfter(slot.endingNanos - nowNanos);
             }
@@ -291,9 +290,9 @@ final class Lives<C, A> {
     }
 
     private void accept(Slot slot, Delivery<C> delivery) {
-        Entity<C, A> entity = slot.entities.get(delivery.message.id());
+        Entity<C, A> entity = slot.entities.get(delivery.id);
         if (entity == null) {
-            entity = new Entity<>(delivery.message.id(), slot.number);
+            entity = new Entity<>(delivery.id, slot.number);
             slot.entities.put(entity.id(), entity);
             start(entity);
         }
@@ -341,7 +340,7 @@ final class Lives<C, A> {
         entity.backlog = backlog.isEmpty() ? null : backlog;
         entity.hasTaken = true;
         if (delivery.from == peers.self) {
-            outbox.taken(delivery.message.number());
+            outbox.taken(delivery.number);
         }
         return true;
     }
@@ -353,6 +352,7 @@ final class Lives<C, A> {
         }
         entity.current = null;
         settle(delivery, loss);
+        delivery.forgetContent();
         if (entity.passivates || (entity.backlog == null && slots.get(entity.slot()).phase != Phase.RUNNING)) {
             stop(entity);
         } else if (entity.backlog != null) {
@@ -361,22 +361,6 @@ final class Lives<C, A> {
             entity.sinceNanos = nowNanos;
             entity.linkBefore(idle);
             evict();
-        }
-    }
-
-    void putBack(Entity<C, A> entity) {
-        Delivery<C> delivery = entity.current;
-        if (delivery == null) {
-            return;
-        }
-        entity.current = null;
-        Phase phase = slots.get(entity.slot()).phase;
-        if (phase == Phase.ENDING || (phase == Phase.OVERDUE && !delivery.message.urgent())) {
-            giveBack(delivery);
-            deliverNext(entity);
-        } else {
-            entity.backlog = entity.backlog == null ? new ArrayDeque<>(2) : entity.backlog;
-            entity.backlog.addFirst(delivery);
         }
     }
 

@@ -26,6 +26,11 @@ final class Outbox<C> {
      */
     static final int LANE_WINDOW = 1_024;
 
+    /** The same in bytes, for one id and for all: the other node keeps them in its heap. */
+    private static final long LANE_BYTES = 8 << 20;
+
+    private static final long PEER_BYTES = 32 << 20;
+
     /** An urgent message takes at most so many others along, which are before it in its lane. */
     private static final int AHEAD_OF_URGENT = 32;
 
@@ -90,16 +95,17 @@ final class Outbox<C> {
 
     void send(int slot, String id, C content) {
         Route<C> route = routes.get(slot);
-        Lane<C> lane = route.lanes.get(id);
-        Loss refusal = refusal(route, lane, content);
-        if (refusal != null) {
+        Loss refusal = refusal(route, route.lanes.get(id), content);
+        if (refusal == null) {
+            add(slot, id, content);
+        } else {
             effects.ended(slot, content, refusal);
-            return;
         }
-        if (lane == null) {
-            lane = new Lane<>(slot, id);
-            route.lanes.put(id, lane);
-        }
+    }
+
+    /** Takes a message that has been admitted, here or as one of another node. */
+    void add(int slot, String id, C content) {
+        Lane<C> lane = routes.get(slot).lanes.computeIfAbsent(id, first -> new Lane<>(slot, id));
         lane.waiting.add(new Message<>(++numbered, lane, content));
         lane.counted++;
         counted++;
@@ -149,8 +155,13 @@ final class Outbox<C> {
             return null;
         }
         Peer<C> peer = peers.at(place);
-        // A node that stops hands everything over.
-        return peer == peers.self || lane.open < LANE_WINDOW || lastToDrain >= 0 ? peer : null;
+        return peer == peers.self || hasRoom(lane, peer) ? peer : null;
+    }
+
+    /** A node that stops hands any number of messages over. One for each id always passes. */
+    private boolean hasRoom(Lane<C> lane, Peer<C> peer) {
+        boolean fits = lane.openBytes < LANE_BYTES && peer.openBytes < PEER_BYTES;
+        return lane.open == 0 || (fits && (lane.open < LANE_WINDOW || lastToDrain >= 0));
     }
 
     private boolean hasUrgent(Lane<C> lane) {
@@ -205,6 +216,8 @@ final class Outbox<C> {
         message.packed = null;
         lane.sent.add(message);
         lane.open++;
+        lane.openBytes += message.bytes;
+        peer.openBytes += message.bytes;
         lane.peer = peer;
         lane.token = route.token;
         lane.urgent = route.isStopping;
@@ -292,8 +305,17 @@ final class Outbox<C> {
         effects.ended(message.lane.slot, message.content(), loss);
     }
 
-    void settled(Peer<C> peer, long number, @Nullable Loss loss) {
+    private @Nullable Message<C> removeOpen(Peer<C> peer, long number) {
         Message<C> message = peer.open.remove(number);
+        if (message != null) {
+            message.lane.openBytes -= message.bytes;
+            peer.openBytes -= message.bytes;
+        }
+        return message;
+    }
+
+    void settled(Peer<C> peer, long number, @Nullable Loss loss) {
+        Message<C> message = removeOpen(peer, number);
         if (message != null) {
             end(message, loss);
             closed(message.lane);
@@ -303,7 +325,7 @@ final class Outbox<C> {
     }
 
     void returned(Peer<C> peer, long number) {
-        Message<C> message = peer.open.remove(number);
+        Message<C> message = removeOpen(peer, number);
         if (message != null) {
             Lane<C> lane = message.lane;
             message.state = Message.State.RETURNED;

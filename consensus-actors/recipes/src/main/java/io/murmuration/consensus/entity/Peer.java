@@ -13,6 +13,8 @@ final class Peer<C> {
     /** The messages that it has got and not settled or returned, by their numbers. */
     final Map<Long, Message<C>> open = new LinkedHashMap<>();
 
+    long openBytes;
+
     /** The lanes that wait for their turn on the link. */
     final ArrayDeque<Lane<C>> lanes = new ArrayDeque<>();
 

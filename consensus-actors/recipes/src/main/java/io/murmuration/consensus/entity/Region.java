@@ -118,7 +118,7 @@ public final class Region<C, A> implements LinkReports.Links {
     /** The time between two calls of {@link #tick}. */
     public static final long TICK_NANOS = 500_000_000;
 
-    /** What a message of a node that has stopped ends with, if it has not left. */
+    /** A message ends with this loss if its node stops before it is sent. */
     public static final Loss STOPPED =
             Loss.dropped(Reason.UNAVAILABLE, "a node has stopped while the message waited there");
 
@@ -339,22 +339,14 @@ public final class Region<C, A> implements LinkReports.Links {
     }
 
     /**
-     * An actor had no room for the message that it took. It gets no other one until it has taken
-     * that again.
-     */
-    public void putBack(Entity<C, A> entity, long now) {
-        lives.putBack(entity);
-        proceed(now);
-    }
-
-    /**
      * Sends the reply to a message of another node, which thereby counts as handled. Returns false
-     * if their link is gone.
+     * if their link is gone or stale.
      *
      * @param bytes that the content and the asker take in a frame
      */
     public boolean reply(Delivery<C> message, String asker, C content, int bytes, long now) {
-        if (isClosed || message.from.isForgotten) {
+        // The other end may be about to forget a link that has been idle for long.
+        if (isClosed || message.from.isForgotten || message.from.link.unheardTicks() >= FORGET_TICKS / 2) {
             return false;
         }
         lives.settle(message, null);

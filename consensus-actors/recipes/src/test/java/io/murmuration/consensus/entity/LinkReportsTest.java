@@ -72,6 +72,26 @@ class LinkReportsTest {
     }
 
     @Test
+    void aNodeNamesItselfOnlyIfAnotherOneAnswersIt() {
+        LinkReports reports = at("a", "a candidate", "b candidate", "c sender");
+
+        reports.tick(new Links(List.of()));
+        assertThat(reports.entry(true).reports()).isEmpty();
+
+        reports.tick(new Links(List.of("c")));
+        assertThat(reports.entry(true).reports()).isEqualTo(Map.of("b", "a"));
+    }
+
+    @Test
+    void aSenderNamesTheCandidateThatTheSilentNodeHasExcluded() {
+        LinkReports reports = at("c", "a candidate", "b candidate\na b", "c sender");
+
+        reports.tick(new Links(List.of("a")));
+
+        assertThat(reports.entry(false).reports()).isEqualTo(Map.of("b", "a"));
+    }
+
+    @Test
     void aNodeThatReachesNoneOfSeveralCandidatesReportsNobody() {
         LinkReports reports = at("a", "a candidate", "b candidate", "c candidate");
 

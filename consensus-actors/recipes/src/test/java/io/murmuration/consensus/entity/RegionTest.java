@@ -214,6 +214,24 @@ class RegionTest {
     }
 
     @Test
+    void theMessagesOfASenderThatHasStoppedMoveWithTheirWorkerWhateverItsBuffer() {
+        Node holder = new Node("a", WORKERS);
+        Node sender = new Node("b", WORKERS);
+        Node next = new Node("c", WORKERS);
+        run(holder, 1, sender);
+        sender.send("0", "1", "2", "3", "4", "5");
+        sender.region.close(0);
+        settle();
+
+        holder.region.stopSlot(0, DEADLINE, 0);
+        holder.region.wake(DEADLINE / 2);
+        run(next, 2, holder);
+        next.work();
+
+        assertThat(handled).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
     void theBufferOfAMovingWorkerIsFreeAgainWhenItsMessagesWereDropped() {
         Node node = new Node("a", WORKERS);
         node.send("0", "1", "2", "3");

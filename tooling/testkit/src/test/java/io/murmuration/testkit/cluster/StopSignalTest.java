@@ -6,6 +6,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.internal.PoisonPill;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
 import akka.dispatch.Futures;
@@ -159,7 +160,7 @@ class StopSignalTest {
                         .isEqualTo(IntStream.range(0, items).boxed().toList()));
     }
 
-    /** Each needs 8 s for its stash, far more than the deadline of an ordinary actor. */
+    /** Each needs 8 s for its commands, far more than a stop has for them. */
     @Test
     void eventSourcedEntitiesStoreAllCommandsWhenTheirNodeStops() {
         Entities<Integer> carts =
@@ -181,11 +182,11 @@ class StopSignalTest {
     }
 
     @Test
-    void commandsForWhichTheStashHasNoRoomWaitAndAreStoredInOrder() {
+    void moreCommandsThanAStashHoldsAreStoredThoughANodeHasLittleTimeToStop() {
         Entities<Integer> carts =
                 everywhere(node -> EntityType.of("cart", Integer.class, 12, entity -> new Cart(entity.id())));
 
-        storesAll(carts, 150, () -> cluster.node(2).coordination().stopWorkers(Duration.ofMinutes(1)));
+        storesAll(carts, 150, () -> cluster.node(2).coordination().stopWorkers(Duration.ofSeconds(2)));
     }
 
     private ActorRef<String> singleton(Behavior<String> behavior) {
@@ -205,7 +206,7 @@ class StopSignalTest {
     }
 
     @Test
-    void aSupervisorInItsBackoffFirstHandlesWhatItHasStashed() {
+    void theMessagesForASupervisorInItsBackoffWaitForItsRestartOrItsSuccessor() {
         Behavior<String> failing = Behaviors.receiveMessage(text -> {
             if (text.equals("fail")) {
                 throw new IllegalStateException("as the test wants");
@@ -216,11 +217,12 @@ class StopSignalTest {
         Duration pause = Duration.ofSeconds(5);
         ActorRef<String> worker = singleton(
                 Behaviors.supervise(failing).onFailure(SupervisorStrategy.restartWithBackoff(pause, pause, 0)));
-        List.of("fail", "one", "two").forEach(worker::tell);
+        List.of("fail", "one", "fail", "two", "three").forEach(worker::tell);
+        cluster.time().advance(Duration.ofSeconds(6));
 
-        handOver(Duration.ofSeconds(6));
+        handOver(Duration.ofSeconds(2));
 
-        assertThat(log).containsExactly("starts", "one", "two", "starts");
+        assertThat(log).containsExactly("starts", "one", "starts", "two", "three");
     }
 
     @ParameterizedTest
@@ -235,8 +237,19 @@ class StopSignalTest {
     }
 
     @Test
-    void anActorThatSwallowsAllSignalsStopsAfterThreeSeconds() {
+    void anActorThatTakesAllSignalsStopsAtOnce() {
         singleton(Behaviors.receive((context, text) -> Behaviors.same(), (context, signal) -> Behaviors.same()));
+
+        handOver(Duration.ofMillis(200));
+
+        assertThat(log).containsExactly("starts", "starts");
+    }
+
+    @Test
+    void anActorThatTakesJustThatSignalHasThreeSeconds() {
+        singleton(Behaviors.receive(String.class)
+                .onSignal(PoisonPill.class, signal -> Behaviors.same())
+                .build());
 
         handOver(Duration.ofMillis(2_500));
         assertThat(log).containsExactly("starts");

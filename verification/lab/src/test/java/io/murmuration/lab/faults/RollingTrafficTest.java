@@ -13,9 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Three instances are replaced again and again, while each sends to a singleton and to entities.
- */
+/** Instances are replaced again and again, while each sends to a singleton and to entities. */
 @Tag("process")
 @Tag("messages")
 @ExtendWith(WholeMachine.class)

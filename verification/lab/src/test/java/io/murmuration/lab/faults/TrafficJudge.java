@@ -92,7 +92,8 @@ final class TrafficJudge {
         for (Handled each : handled) {
             if (each.sender() != sender.number()) {
                 continue;
-            } else if (each.number() >= byNumber.length || each.actor() != actor(sender, each.number())) {
+            }
+            if (each.number() >= byNumber.length || each.actor() != actor(sender, each.number())) {
                 breach("were not sent to that actor", each);
             } else if (byNumber[each.number()] != null) {
                 breach("were handled twice", byNumber[each.number()] + " and " + each);

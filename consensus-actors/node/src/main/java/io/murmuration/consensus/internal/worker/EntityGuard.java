@@ -17,7 +17,7 @@ import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
-import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.util.control.NonFatal;
@@ -40,11 +40,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     private static final long TURN_NANOS = 200_000;
 
-    /** A message that Akka's stash had no room for is offered again after this time. */
-    private static final Duration STASH_PAUSE = Duration.ofMillis(200);
-
     private final SlotRun run;
     private final Entity<EntityMessage, ActorRef<Object>> entity;
+
+    /** The next message, while Akka would only stash it. */
+    private @Nullable Delivery<EntityMessage> held;
 
     private EntityGuard(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity) {
         super(Object.class);
@@ -122,10 +122,14 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             if (!isValid()) {
                 return expired();
             } else if (message instanceof Delivery<?> delivery) {
-                return handle(context, (Delivery<EntityMessage>) delivery, target);
-            } else if (message instanceof StopSignal.Reminder reminder) {
-                return StopSignal.remind(context, reminder, run.region);
+                boolean waits = AkkaStash.wouldTake(context.asScala().currentBehavior());
+                held = waits ? (Delivery<EntityMessage>) delivery : null;
+                return waits ? Behaviors.same() : handle(context, (Delivery<EntityMessage>) delivery, target);
+            } else if (message instanceof StopSignal.Deadline) {
+                run.region.reports().unfinished(context.asJava().getSelf());
+                return Behaviors.stopped();
             }
+            offerAgain(context);
             Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
             return Behavior.start(target.apply(context, own), context);
         } catch (Throwable e) {
@@ -162,11 +166,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                 return Behaviors.same();
             }
             next = apply(context, message, target);
-            if (run.hadNoRoom(message)) {
-                run.region.putBack(entity);
-                context.asJava().scheduleOnce(STASH_PAUSE, context.asJava().getSelf(), delivery);
-                return next;
-            }
             boolean goesOn =
                     next == Behaviors.same() && count < TURN && run.region.nowNanos() - begunNanos < TURN_NANOS;
             delivery = run.region.handled(entity, null, goesOn);
@@ -198,12 +197,24 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             if ((stops || signal instanceof Terminated) && !isValid()) {
                 return expired();
             }
-            Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
-            return stops ? StopSignal.after(context, next, run.region) : next;
+            if (stops) {
+                return StopSignal.give(context, target, run.region.type().settings());
+            } else if (!(signal instanceof PostStop)) {
+                offerAgain(context);
+            }
+            return Behavior.start(target.apply(context, signal), context);
         } catch (Throwable e) {
             return failed(e);
         } finally {
             run.end();
+        }
+    }
+
+    /** What the actor handles now may end its write or its backoff. */
+    private void offerAgain(TypedActorContext<Object> context) {
+        if (held != null) {
+            context.asJava().getSelf().tell(held);
+            held = null;
         }
     }
 

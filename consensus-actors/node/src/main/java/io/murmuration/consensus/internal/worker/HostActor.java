@@ -118,9 +118,7 @@ final class HostActor extends AbstractBehavior<Object> {
     /** An actor on a dispatcher that cannot run it would never end, and nor would its node. */
     private void tryDispatcher() {
         if (!dispatcherWorks && region.type().settings().dispatcher() instanceof DispatcherSelector chosen) {
-            if (!chosen.equals(DispatcherSelector.sameAsParent())) {
-                getContext().getSystem().dispatchers().lookup(chosen).execute(() -> {});
-            }
+            getContext().getSystem().dispatchers().lookup(chosen).execute(() -> {});
             dispatcherWorks = true;
         }
     }

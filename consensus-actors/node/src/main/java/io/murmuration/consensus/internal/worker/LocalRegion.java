@@ -235,10 +235,6 @@ final class LocalRegion<M> {
         return next;
     }
 
-    synchronized void putBack(Entity<EntityMessage, ActorRef<Object>> entity) {
-        region.putBack(entity, node.nowNanos());
-    }
-
     long nowNanos() {
         return node.nowNanos();
     }
@@ -407,7 +403,7 @@ final class LocalRegion<M> {
         return region.silentFor(patienceTicks);
     }
 
-    // What a node that stops calls.
+    // A node calls these when it stops.
 
     /** Halts all actors, and interrupts those that are in a message. */
     void interrupt() {
@@ -427,22 +423,19 @@ final class LocalRegion<M> {
 
     /** Returns how many messages, peers and events this node still has to wait for. */
     synchronized int undrained() {
-        boolean isQuiet = old.isQuiet() && reports.isIdle() && !serializing.hasReplies();
-        return region.undrained() + (isQuiet ? 0 : 1);
+        boolean isQuiet = old.isQuiet() && !serializing.hasReplies();
+        return region.undrained() + reports.pending() + (isQuiet ? 0 : 1);
     }
 
     synchronized boolean isSerializing() {
         return serializing.isBusy();
     }
 
-    void close() {
-        synchronized (this) {
-            isClosed = true;
-            sendsNoMore = true;
-            region.close(node.nowNanos());
-            reports.publish(region, running.size(), refusal);
-        }
-        reports.reportNow();
+    synchronized void close() {
+        isClosed = true;
+        sendsNoMore = true;
+        region.close(node.nowNanos());
+        reports.publish(region, running.size(), refusal);
     }
 
     boolean isClosed() {

@@ -133,7 +133,10 @@ final class Replies {
                 fail(this, name, refused.ofReply());
                 return;
             }
-            if (isUsed.getAndSet(true) || !region.reply(question, name, packed)) {
+            if (isUsed.getAndSet(true)) {
+                // The ask has its answer, which this one could overtake.
+                provider.deadLetters().tell(reply, sender);
+            } else if (!region.reply(question, name, packed)) {
                 remote().tell(reply, sender);
             }
         }

@@ -48,6 +48,11 @@ final class SerialExecutor implements Executor {
         threads.execute(this::run);
     }
 
+    /** Returns how many tasks have not ended. */
+    int pending() {
+        return pending.get();
+    }
+
     boolean isIdle() {
         return pending.get() == 0;
     }

@@ -1,10 +1,7 @@
 package io.murmuration.consensus.internal.worker;
 
 import io.murmuration.consensus.Leadership;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import scala.Product;
 
 /** One run of a slot on this node, from its start until its actors have ended. Thread-safe. */
 final class SlotRun {
@@ -24,9 +21,6 @@ final class SlotRun {
 
     /** Whether one of its actors has handled a message. */
     volatile boolean hasHandled;
-
-    /** What a full stash of Akka has dropped on each thread, during its current message. */
-    private final Map<Thread, Object> overflow = new ConcurrentHashMap<>();
 
     SlotRun(LocalRegion<?> region, int slot, Leadership leadership) {
         this.region = region;
@@ -48,25 +42,8 @@ final class SlotRun {
         return region.runs().busy();
     }
 
-    /** Akka's persistence or supervision had no room in its stash, on this thread. */
-    void stashFull(Object dropped) {
-        // Persistence wraps a command.
-        boolean isWrapped = dropped.getClass().getName().contains(".persistence.typed.")
-                && dropped instanceof Product one
-                && one.productArity() == 1;
-        overflow.put(Thread.currentThread(), isWrapped ? ((Product) dropped).productElement(0) : dropped);
-    }
-
-    /** Returns whether that has happened to the message that this thread has just passed on. */
-    boolean hadNoRoom(Object message) {
-        return !overflow.isEmpty() && overflow.remove(Thread.currentThread()) == message;
-    }
-
-    /** That code has returned. */
+    /** The application's code on this thread has returned. */
     void end() {
-        if (!overflow.isEmpty()) {
-            overflow.remove(Thread.currentThread());
-        }
         CURRENT.set(null);
         busy().leave();
     }

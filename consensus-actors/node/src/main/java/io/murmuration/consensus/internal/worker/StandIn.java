@@ -122,16 +122,15 @@ final class StandIn {
     /**
      * An actor begins no message after the session is lost. But its {@code PostStop} follows its
      * last message, so the threads must be idle at two looks. If none was ever busy, the actor may
-     * wait for a child that is not guarded, whose thread nobody knows.
+     * wait for a child that is not guarded, whose thread nobody knows: that keeps the actor system
+     * from ending.
      */
     private boolean haveEnded(List<Thread> threads) {
         boolean idle = threads.isEmpty() && plan.session().state() == SessionState.LOST;
         boolean quiet = idle && wasIdle;
         wasIdle = idle;
         wasBusy |= !threads.isEmpty();
-        return plan.systemEnded().isDone()
-                || (threads.isEmpty() && runs.awaited() == 0)
-                || (quiet && (wasBusy || now() - begunNanos >= StandIns.TIME.toNanos()));
+        return plan.systemEnded().isDone() || (threads.isEmpty() && runs.awaited() == 0) || (quiet && wasBusy);
     }
 
     private CompletionStage<Long> granted() {

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the regions of one node share. It is made with the first of them. Thread-safe. */
+/** The parts that all regions of one node share, made with the first region. Thread-safe. */
 final class WorkerNode {
 
     private static final String SERIALIZERS = "murmuration.consensus.link-dispatcher";
@@ -47,17 +47,22 @@ final class WorkerNode {
         ActorRef<Object> drops = Places.register(system, "murmuration-dropped", this::onDropped);
         system.classicSystem().eventStream().subscribe(Adapter.toClassic(drops), Dropped.class);
         // An actor system can end without its coordinated shutdown.
-        system.classicSystem().registerOnTermination((Runnable) () -> regions().forEach(LocalRegion::close));
+        system.classicSystem().registerOnTermination((Runnable) this::terminated);
+    }
+
+    private void terminated() {
+        for (LocalRegion<?> region : regions()) {
+            if (!region.isClosed()) {
+                region.close();
+                region.reports().reportNow();
+            }
+        }
     }
 
     private void onDropped(Object event) {
-        if (event instanceof Dropped dropped) {
-            SlotRun run = SlotRun.current();
-            if (dropped.recipient().path().address().hasGlobalScope()) {
-                remoting.onDropped(dropped);
-            } else if (run != null && dropped.reason().startsWith("Stash")) {
-                run.stashFull(dropped.message());
-            }
+        if (event instanceof Dropped dropped
+                && dropped.recipient().path().address().hasGlobalScope()) {
+            remoting.onDropped(dropped);
         }
     }
 

@@ -129,8 +129,9 @@ final class WorkerReports {
         });
     }
 
-    /** Returns whether the listener has got all events. */
-    boolean isIdle() {
-        return listener.isIdle();
+    /** Returns how many events the listener has yet to get, with those of losses. */
+    int pending() {
+        report();
+        return listener.pending();
     }
 }

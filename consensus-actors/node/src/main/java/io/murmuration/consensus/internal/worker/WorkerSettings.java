@@ -36,7 +36,7 @@ public record WorkerSettings<M>(
         Consumer<WorkerEvent> listener,
         Props dispatcher) {
 
-    /** The time that Akka's persistence and supervision have to finish, as in Akka's sharding. */
+    /** The time that Akka's persistence has to finish, as in Akka's sharding. */
     private static final Duration AFTER_SIGNAL = Duration.ofSeconds(60);
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -102,9 +102,12 @@ public record WorkerSettings<M>(
     }
 
     public WorkerSettings<M> withDispatcher(DispatcherSelector other) {
-        Objects.requireNonNull(other, "dispatcher");
+        // The parent runs on the toolkit's own threads.
+        Props chosen = Objects.requireNonNull(other, "dispatcher").equals(DispatcherSelector.sameAsParent())
+                ? Props.empty()
+                : other;
         return new WorkerSettings<>(
-                typeName, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, listener, other);
+                typeName, tags, stopMargin, stopDeadline, stopMessage, bufferMessages, listener, chosen);
     }
 
     /** Returns how long after it was told to stop an actor is halted. */

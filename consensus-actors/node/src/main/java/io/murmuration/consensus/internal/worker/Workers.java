@@ -298,9 +298,11 @@ public final class Workers {
     /** Waits for the last messages of this node, and reports those that are left. */
     public CompletionStage<Done> endLinks() {
         long dueNanos = after(LAST_DRAIN);
-        return drainAgain(true, new StopPatience(dueNanos, dueNanos)).thenApply(done -> {
+        return drainAgain(true, new StopPatience(dueNanos, dueNanos)).thenCompose(done -> {
             regions().forEach(LocalRegion::close);
-            return done;
+            CompletableFuture<Void> reported = new CompletableFuture<>();
+            awaitDrained(reported);
+            return within(ENDING, reported).handle((all, late) -> done);
         });
     }
 

@@ -1,0 +1,56 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.internal.InterceptorImpl;
+import akka.actor.typed.internal.RestartSupervisor;
+import java.lang.reflect.Field;
+import java.util.Arrays;
+
+/**
+ * Says when Akka would only stash a message: while a persistent actor recovers or writes, and while
+ * a supervisor waits to restart its actor. There the message would be out of reach. It could not
+ * move with its slot, and would vanish if the actor stopped. So it waits in the region meanwhile.
+ *
+ * <p>Akka has no API for this. {@code StopSignalTest} holds what this class assumes.
+ */
+final class AkkaStash {
+
+    private static final Field RESTARTING = Arrays.stream(RestartSupervisor.class.getDeclaredFields())
+            .filter(field -> field.getName().endsWith("restartingInProgress") && field.trySetAccessible())
+            .findAny()
+            .orElseThrow(() -> new IllegalStateException("this version of Akka is not supported"));
+
+    private AkkaStash() {}
+
+    static boolean wouldTake(Behavior<?> behavior) {
+        Behavior<?> innermost = behavior;
+        while (innermost instanceof InterceptorImpl<?, ?> outer) {
+            innermost = outer.nestedBehavior();
+        }
+        return isInBackoff(behavior)
+                || (isPersistent(behavior) && !innermost.getClass().getName().endsWith("$HandlingCommands"));
+    }
+
+    static boolean isPersistent(Behavior<?> behavior) {
+        return behavior instanceof InterceptorImpl<?, ?> outer
+                && (isOfPersistence(outer.interceptor()) || isPersistent(outer.nestedBehavior()));
+    }
+
+    private static boolean isOfPersistence(Object interceptor) {
+        return !(interceptor instanceof EntityGuard)
+                && interceptor.getClass().getName().contains(".persistence.typed.");
+    }
+
+    static boolean isInBackoff(Behavior<?> behavior) {
+        return behavior instanceof InterceptorImpl<?, ?> outer
+                && (waits(outer.interceptor()) || isInBackoff(outer.nestedBehavior()));
+    }
+
+    private static boolean waits(Object interceptor) {
+        try {
+            return interceptor instanceof RestartSupervisor && RESTARTING.get(interceptor) != null;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
