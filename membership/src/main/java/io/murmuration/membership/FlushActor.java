@@ -19,6 +19,9 @@ import java.time.Duration;
  * which Akka sends before {@code Terminated}, passes through all lanes, and each acknowledges it.
  * The other node needs nothing but Artery for that.
  *
+ * <p>A lane reads ahead, and so acknowledges a flush just before it delivers the last messages. It
+ * has delivered them when it takes its next input, so a second flush follows the first.
+ *
  * <p>A flush can be lost like any message. Acknowledgements do not name their flush, so a child
  * sends the next one, while this actor goes on waiting for its own.
  */
@@ -36,7 +39,16 @@ final class FlushActor {
     private FlushActor() {}
 
     static Behavior<Object> create(Address peer) {
-        return attempt(peer, FIRST_PATIENCE);
+        return Behaviors.setup(context -> {
+            spawn(context, "first", attempt(peer, FIRST_PATIENCE));
+            return Behaviors.receive(Object.class)
+                    .onSignal(Terminated.class, first -> attempt(peer, FIRST_PATIENCE))
+                    .build();
+        });
+    }
+
+    private static void spawn(ActorContext<Object> context, String name, Behavior<Object> attempt) {
+        context.watch(context.spawn(attempt, name, OwnDispatcher.props()));
     }
 
     private static Behavior<Object> attempt(Address peer, Duration patience) {
@@ -93,8 +105,7 @@ final class FlushActor {
                             sent.peer());
             return Behaviors.stopped();
         }
-        context.watch(
-                context.spawn(attempt(sent.peer(), sent.patience().multipliedBy(2)), "again", OwnDispatcher.props()));
+        spawn(context, "again", attempt(sent.peer(), sent.patience().multipliedBy(2)));
         return waiting(sent, acknowledged);
     }
 }

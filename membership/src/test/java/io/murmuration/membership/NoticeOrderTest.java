@@ -2,13 +2,23 @@ package io.murmuration.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.ActorPath;
+import akka.actor.ActorRefProvider;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.LocalRef;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.membership.internal.actor.DirectRef;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,6 +61,96 @@ class NoticeOrderTest {
         }
     }
 
+    /** Its mailbox is slow: each message is delivered when the test gives a permit. */
+    @SuppressWarnings("serial") // Akka serializes a reference as its path
+    private static final class SlowWatcher extends DirectRef implements LocalRef {
+
+        final Semaphore permits = new Semaphore(0);
+        private final ActorPath path;
+        private final ActorRef<Object> probe;
+
+        SlowWatcher(ActorRefProvider provider, ActorRef<Object> probe, int uid) {
+            super(provider);
+            this.probe = probe;
+            path = provider.tempPath().withUid(uid);
+            provider.registerTempActor(this, path);
+        }
+
+        @Override
+        public ActorPath path() {
+            return path;
+        }
+
+        @Override
+        public boolean isLocal() {
+            return true;
+        }
+
+        @Override
+        public void $bang(Object message, akka.actor.@Nullable ActorRef sender) {
+            if (message instanceof Integer) {
+                permits.acquireUninterruptibly();
+            }
+            probe.tell(message);
+        }
+    }
+
+    @Test
+    void theNoticeWaitsForAMessageThatItsLaneHasReadAndNotDelivered() {
+        // A lane reads ahead when it reaches this limit of steps, usually after dozens of messages.
+        String often = "akka.remote.artery.advanced.materializer.sync-processing-limit = 2\n";
+        try (TestNode a = TestNode.start("a", PATIENT + often + "murmuration.membership.join.grace = 100 ms");
+                TestNode b = TestNode.start("b", PATIENT)) {
+            b.joined(a.joined());
+            a.awaitLive("a", "b");
+            b.awaitLive("a", "b");
+            // Some of these watchers have another lane than the notice.
+            for (int uid = 1; uid <= 4; uid++) {
+                deliverSlowly(a, b, uid);
+            }
+        }
+    }
+
+    private static void deliverSlowly(TestNode a, TestNode b, int uid) {
+        TestProbe<Object> seen = a.kit.createTestProbe();
+        ActorRefProvider provider = ((ExtendedActorSystem) a.kit.system().classicSystem()).provider();
+        SlowWatcher slow = new SlowWatcher(provider, seen.getRef(), uid);
+        ActorRef<Object> watcher = Adapter.toTyped(slow);
+        // Akka finds a temporary actor only by a path without its id.
+        ActorRef<Object> fromB = ActorRefResolver.get(b.kit.system())
+                .resolveActorRef(
+                        watcher.path().toStringWithAddress(a.kit.system().address()));
+        List<Integer> results = IntStream.range(0, 50).boxed().toList();
+        ActorRef<Job> worker = b.kit.spawn(Behaviors.receiveMessage(job -> {
+            results.forEach(fromB::tell);
+            return Behaviors.stopped();
+        }));
+        ActorRef<Job> remote = at(a, b, worker);
+
+        a.membership.watch(remote, watcher, "ended");
+        remote.tell(new Job(watcher, watcher));
+        try {
+            b.kit.createTestProbe().expectTerminated(worker, SOON);
+            for (int result : results) {
+                // The flush joins the lane during the first wait.
+                if (result == 0 || result >= results.size() - 2) {
+                    seen.expectNoMessage(Duration.ofMillis(200));
+                }
+                slow.permits.release();
+                seen.expectMessage(SOON, result);
+            }
+        } finally {
+            slow.permits.release(results.size());
+        }
+
+        seen.expectMessage(SOON, "ended");
+    }
+
+    private static ActorRef<Job> at(TestNode a, TestNode b, ActorRef<Job> ofB) {
+        return ActorRefResolver.get(a.kit.system())
+                .resolveActorRef(ActorRefResolver.get(b.kit.system()).toSerializationFormat(ofB));
+    }
+
     private static void play(TestNode a, TestNode b, ActorRef<Object> large, int round) {
         MAY_BE_READ.release();
         Result result = new Result(round);
@@ -59,8 +159,7 @@ class NoticeOrderTest {
             job.replyTo().tell(result);
             return Behaviors.stopped();
         }));
-        ActorRef<Job> remote = ActorRefResolver.get(a.kit.system())
-                .resolveActorRef(ActorRefResolver.get(b.kit.system()).toSerializationFormat(worker));
+        ActorRef<Job> remote = at(a, b, worker);
         TestProbe<Object> watcher = a.kit.createTestProbe();
 
         a.membership.watch(remote, watcher.getRef(), "ended");
