@@ -3,7 +3,6 @@ package io.murmuration.lab.deploy;
 import io.murmuration.lab.simulation.Plan;
 import io.murmuration.lab.simulation.SeedSimulator;
 import io.murmuration.lab.simulation.Tally;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,14 +34,5 @@ public final class DeploySeeds extends SeedSimulator {
             figures.put((each.isFault() ? "fault_" : "step_") + each.name().toLowerCase(Locale.ROOT), tally.get(each));
         }
         return figures;
-    }
-
-    /** Returns the names of the figures that are 0. */
-    @Override
-    protected List<String> missing(Tally tally) {
-        return figures(tally).entrySet().stream()
-                .filter(figure -> figure.getValue() == 0)
-                .map(Map.Entry::getKey)
-                .toList();
     }
 }

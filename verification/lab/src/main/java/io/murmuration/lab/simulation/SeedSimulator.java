@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Runs the simulations of many seeds on several threads, each run on one thread. The result depends
@@ -37,8 +38,25 @@ public abstract class SeedSimulator {
     /** Returns all figures by name, in a fixed order. */
     protected abstract Map<String, Long> figures(Tally tally);
 
-    /** Returns the expected events that never occurred. */
-    protected abstract List<String> missing(Tally tally);
+    /** Returns the expected events that never occurred. By default, each figure is expected. */
+    protected List<String> missing(Tally tally) {
+        return figures(tally).entrySet().stream()
+                .filter(figure -> figure.getValue() == 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns the figures of these counts and faults. */
+    protected static Map<String, Long> named(Tally tally, Enum<?>[] counts, Enum<?>[] faults) {
+        Map<String, Long> figures = new TreeMap<>();
+        for (Enum<?> each : counts) {
+            figures.put(each.name().toLowerCase(Locale.ROOT), tally.get(each));
+        }
+        for (Enum<?> each : faults) {
+            figures.put("fault_" + each.name().toLowerCase(Locale.ROOT), tally.get(each));
+        }
+        return figures;
+    }
 
     /** Returns whether enough happened in a run to count it as a test. */
     protected boolean counts(Tally tally) {

@@ -3,10 +3,7 @@ package io.murmuration.lab.space;
 import io.murmuration.lab.simulation.Plan;
 import io.murmuration.lab.simulation.SeedSimulator;
 import io.murmuration.lab.simulation.Tally;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** Simulates finite disks and heaps. */
 public final class SpaceSeeds extends SeedSimulator {
@@ -27,21 +24,6 @@ public final class SpaceSeeds extends SeedSimulator {
 
     @Override
     protected Map<String, Long> figures(Tally tally) {
-        Map<String, Long> figures = new TreeMap<>();
-        for (Count each : Count.values()) {
-            figures.put(each.name().toLowerCase(Locale.ROOT), tally.get(each));
-        }
-        for (Trouble each : Trouble.values()) {
-            figures.put("fault_" + each.name().toLowerCase(Locale.ROOT), tally.get(each));
-        }
-        return figures;
-    }
-
-    @Override
-    protected List<String> missing(Tally tally) {
-        return figures(tally).entrySet().stream()
-                .filter(figure -> figure.getValue() == 0)
-                .map(Map.Entry::getKey)
-                .toList();
+        return named(tally, Count.values(), Trouble.values());
     }
 }

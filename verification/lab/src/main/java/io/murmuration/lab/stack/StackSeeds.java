@@ -53,13 +53,4 @@ public final class StackSeeds extends SeedSimulator {
     private static void put(Map<String, Long> figures, Tally tally, String prefix, Set<? extends Enum<?>> counters) {
         counters.forEach(each -> figures.put(prefix + each.name().toLowerCase(Locale.ROOT), tally.get(each)));
     }
-
-    /** Returns the names of the figures that are 0. */
-    @Override
-    protected List<String> missing(Tally tally) {
-        return figures(tally).entrySet().stream()
-                .filter(figure -> figure.getValue() == 0)
-                .map(Map.Entry::getKey)
-                .toList();
-    }
 }
