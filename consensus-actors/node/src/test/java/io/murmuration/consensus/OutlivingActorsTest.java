@@ -4,6 +4,7 @@ import static io.murmuration.consensus.TestNode.await;
 import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -20,6 +21,7 @@ import io.murmuration.consensus.worker.WorkerLocation;
 import io.murmuration.security.PrivateFiles;
 import io.murmuration.security.issue.Authority;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -244,9 +245,8 @@ class OutlivingActorsTest {
         assertThat(seen).isEmpty();
     }
 
-    /** The test kit has no sockets either. */
     @Test
-    void aNodeWithoutSocketsLeavesALeaseAndNoThread() throws InterruptedException {
+    void thePlaceIsKeptOverArteryWhenTheRemotingOfTheNodeHasEnded() throws InterruptedException {
         nodes.forEach(TestNode::close);
         nodes.clear();
         common = """
@@ -256,14 +256,33 @@ class OutlivingActorsTest {
         other = started("other", "");
         node = started("node", STOPS_SOON);
         stuck("billing");
-        Set<Thread> before = Thread.getAllStackTraces().keySet();
 
         node.leave();
 
         long lease = standIn(WorkerNames.singleton("billing"));
-        assertThat(get(other.coordination.leases().describe(lease)).ttlMillis()).isEqualTo(20_000);
-        assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().equals(KEEPER) && !before.contains(thread));
+        await(() -> CompletableFuture.completedFuture(hasRemoting(node)), open -> !open);
+        awaitRenewal(other, lease);
+        awaitRenewal(other, lease);
+        assertThat(detachedThreads()).isNotEmpty().allMatch(Thread::isDaemon);
+        assertThat(seen).isEmpty();
+        gate("billing").complete(true);
+        assertThat(next()).isEqualTo("billing succeeds");
+        await(() -> CompletableFuture.completedFuture(detachedThreads()), List::isEmpty);
+    }
+
+    private static boolean hasRemoting(TestNode node) {
+        Address address = node.kit.system().address();
+        try (Socket socket = new Socket(address.host().get(), address.getPort().orElseThrow())) {
+            return socket.isConnected();
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    private static List<Thread> detachedThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("murmuration-detached"))
+                .toList();
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
+import io.murmuration.consensus.transport.ArteryTransport;
 import io.murmuration.consensus.transport.SocketTransport;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Handshake;
@@ -123,7 +124,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
      * Leaves the end of a session to the caller: {@link Release} spares it.
      *
      * @param client a new one that outlasts this node, which the caller must close; empty if the
-     *     transport has no sockets of its own
+     *     transport is that of a test
      */
     public record Detach(long group, long session, CompletableFuture<Optional<DetachedClient>> client)
             implements Command {}
@@ -303,13 +304,18 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
     private void detach(Detach detach) {
         spared = detach.session();
-        if (!(transport instanceof SocketTransport sockets)) {
+        DetachedClient.Network network;
+        if (transport instanceof SocketTransport sockets) {
+            network = receiver -> SocketTransport.dialling(sockets.settings(), receiver);
+        } else if (transport instanceof ArteryTransport) {
+            network = new DetachedRemoting(getContext().getSystem());
+        } else {
             detach.client().complete(Optional.empty());
             return;
         }
         DetachedClient.Origin origin = new DetachedClient.Origin(
                 settings,
-                sockets.settings(),
+                network,
                 detach.group(),
                 clusterId,
                 endpoints,

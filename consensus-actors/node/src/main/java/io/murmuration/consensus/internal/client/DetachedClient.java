@@ -9,8 +9,6 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.transport.EventLoop;
-import io.murmuration.consensus.transport.SocketSettings;
-import io.murmuration.consensus.transport.SocketTransport;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.security.internal.Daemons;
@@ -28,20 +26,25 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one group that needs no actor system, and so can outlast its node. It has one daemon
- * thread, and sockets with the keys of the node. It follows the replicas when they change. It has
- * neither sessions nor watches. Its futures are completed, and its timers run, on its thread.
+ * A client of one group that needs nothing of its node, and so can outlast it. It has one daemon
+ * thread, and connections with the keys of the node. It follows the replicas when they change. It has
+ * neither sessions nor watches. Its timers run on its thread.
  */
 public final class DetachedClient implements Timing, AutoCloseable {
 
+    /** The way to the replicas. */
+    interface Network {
+
+        /** Returns null while the network is starting. Called on the client's thread. */
+        @Nullable
+        Transport dial(Transport.Receiver receiver);
+
+        default void close() {}
+    }
+
     /** What the client takes over from that of the node. */
     record Origin(
-            ClientSettings settings,
-            SocketSettings sockets,
-            long group,
-            long clusterId,
-            List<String> endpoints,
-            long seed) {}
+            ClientSettings settings, Network network, long group, long clusterId, List<String> endpoints, long seed) {}
 
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
     private static final Duration FOLLOW = Duration.ofSeconds(1);
@@ -53,6 +56,7 @@ public final class DetachedClient implements Timing, AutoCloseable {
     private final ClientCore core;
     private @Nullable Transport transport;
     private boolean ticking;
+    private volatile boolean hasAnswer;
 
     private DetachedClient(Origin origin) {
         this.origin = origin;
@@ -68,8 +72,26 @@ public final class DetachedClient implements Timing, AutoCloseable {
         return client;
     }
 
-    /** Returns the way to send requests that have this deadline. */
-    public GroupClient requests(Duration deadline) {
+    /**
+     * Returns the way to send requests that have this deadline. Remoting takes time to start, and a
+     * firewall may not know its port. Until it has an answer, the client of the node sends them.
+     */
+    public GroupClient requests(Duration deadline, GroupClient ofNode) {
+        return new GroupClient(
+                origin.group(),
+                command -> (hasAnswer || !needsPort() ? requests(deadline) : ofNode)
+                        .client()
+                        .accept(command),
+                deadline,
+                this);
+    }
+
+    /** Returns whether the replicas have to connect to this client for their answers. */
+    public boolean needsPort() {
+        return origin.network() instanceof DetachedRemoting;
+    }
+
+    private GroupClient requests(Duration deadline) {
         return new GroupClient(
                 origin.group(), command -> loop.execute(() -> call((ClientActor.Call) command)), deadline, this);
     }
@@ -95,6 +117,7 @@ public final class DetachedClient implements Timing, AutoCloseable {
                 .ask((client, deadline, now) -> client.ask(Request.DescribeGroup::new, deadline, now));
         status.whenComplete((response, failure) -> {
             if (response instanceof Response.Group group) {
+                hasAnswer = true;
                 Set<String> endpoints = new LinkedHashSet<>();
                 group.status()
                         .replicas()
@@ -128,13 +151,14 @@ public final class DetachedClient implements Timing, AutoCloseable {
         return after(Duration.ofNanos(ThreadLocalRandom.current().nextLong(most.toNanos()) + 1), work);
     }
 
-    /** Closes the sockets and ends the thread. Requests that are under way get no answer. */
+    /** Closes the connections and ends the thread. Requests that are under way get no answer. */
     @Override
     public void close() {
         loop.execute(() -> {
             if (transport != null) {
                 transport.close();
             }
+            origin.network().close();
             loop.shutdown();
         });
     }
@@ -145,7 +169,11 @@ public final class DetachedClient implements Timing, AutoCloseable {
         @Override
         public void send(String endpoint, Request request) {
             if (transport == null) {
-                transport = SocketTransport.dialling(origin.sockets(), this);
+                transport = origin.network().dial(this);
+                if (transport == null) {
+                    loop.execute(() -> unreachable(endpoint, false, "the remoting has not started"));
+                    return;
+                }
                 transport.identify(origin.clusterId());
             }
             transport.send(endpoint, new Packet.Ask(origin.group(), request));

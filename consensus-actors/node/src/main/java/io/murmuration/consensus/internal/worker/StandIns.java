@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * {@link DetachedClient} renews. That client also renews the node's session until all stand-ins are
  * in their queues, and only then ends it. So no other candidate leads in between.
  *
- * <p>A node that reaches the store without sockets can detach no client. Its own client enters the
- * stand-ins, whose leases then expire.
+ * <p>A node of the test kit can detach no client. Its own client enters the stand-ins, whose leases
+ * then expire.
  */
 final class StandIns {
 
@@ -54,8 +54,9 @@ final class StandIns {
             CompletionStage<?> systemEnded) {
         this.session = session;
         this.detached = detached;
-        Duration ttl = detached == null ? TIME : Collections.max(List.of(LEAST_TTL, session.ttl()));
-        store = detached == null ? ofNode : detached.requests(ttl);
+        Duration least = detached == null || detached.needsPort() ? TIME : LEAST_TTL;
+        Duration ttl = detached == null ? least : Collections.max(List.of(least, session.ttl()));
+        store = detached == null ? ofNode : detached.requests(ttl, ofNode);
         StandIn.Plan plan = new StandIn.Plan(store, session, ttl, systemEnded.toCompletableFuture());
         standIns = stuck.stream().map(runs -> new StandIn(plan, runs)).toList();
     }
@@ -87,8 +88,7 @@ final class StandIns {
         if (detached == null) {
             LOG.warn(
                     "actors outlive this node, and overlap with their successors unless they end in time:"
-                            + " workers={} time={} advice=\"with murmuration.consensus.transport = sockets they"
-                            + " keep their places\"",
+                            + " workers={} time={}",
                     standIns.stream().map(StandIn::worker).toList(),
                     TIME);
             look();
