@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.AskPattern;
@@ -63,6 +64,7 @@ class RemoteMessagesTest {
                 case "writes null" -> null;
                 case "overflows" -> throw new StackOverflowError();
                 case "hangs" -> MAY_WRITE.join().getBytes(StandardCharsets.UTF_8);
+                case "blocks the remoting" -> MAY_SEND.join().getBytes(StandardCharsets.UTF_8);
                 default -> text.getBytes(StandardCharsets.UTF_8);
             };
         }
@@ -88,6 +90,7 @@ class RemoteMessagesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Set<String> THREADS = ConcurrentHashMap.newKeySet();
     private static final CompletableFuture<String> MAY_WRITE = new CompletableFuture<>();
+    private static final CompletableFuture<String> MAY_SEND = new CompletableFuture<>();
     private static final BlockingQueue<Object> HANDLED = new LinkedBlockingQueue<>();
     private static final BlockingQueue<WorkerEvent> EVENTS = new LinkedBlockingQueue<>();
 
@@ -177,7 +180,9 @@ class RemoteMessagesTest {
 
         assertThat(THREADS)
                 .isNotEmpty()
-                .noneMatch(name -> name.contains("remote") || name.contains("murmuration.dispatcher"));
+                .noneMatch(name -> name.contains("remote")
+                        || name.contains("internal-dispatcher")
+                        || name.contains("murmuration.dispatcher"));
     }
 
     @Test
@@ -191,6 +196,21 @@ class RemoteMessagesTest {
         MAY_WRITE.complete("at last");
         assertThat(HANDLED.poll(60, TimeUnit.SECONDS)).isEqualTo(new Odd("at last"));
         assertThat(HANDLED.poll(60, TimeUnit.SECONDS)).isEqualTo(new Odd("behind it"));
+    }
+
+    @Test
+    void aLinkDoesNotWaitBehindTheMessagesOfOrdinaryActors() {
+        TestProbe<Object> ordinary = host.kit.createTestProbe();
+        ActorRefResolver.get(sender.kit.system())
+                .resolveActorRef(ActorRefResolver.get(host.kit.system()).toSerializationFormat(ordinary.getRef()))
+                .tell(new Odd("blocks the remoting"));
+        try {
+            assertThat(get(echo("ann", "hello"))).isEqualTo(new Odd("hello"));
+        } finally {
+            MAY_SEND.complete("at last");
+        }
+        ordinary.expectMessage(PATIENCE, new Odd("at last"));
+        THREADS.clear();
     }
 
     /** A queue that stands still for a second lets later ones overtake, so no order is asserted. */

@@ -117,7 +117,7 @@ final class Outbox<C> {
         if (!settings.admits(lane == null ? 0 : lane.counted, counted)) {
             return settings.full();
         }
-        if (lane != null && isHeldUp(lane) && isAwaitedAsk(content)) {
+        if (lane != null && isHeldUp(lane) && isOverdue(content)) {
             return HELD_UP;
         }
         if (settings.areWorkers() && (route.isStopping || !isReachable(route))) {
@@ -165,7 +165,9 @@ final class Outbox<C> {
     }
 
     private boolean hasUrgent(Lane<C> lane) {
-        return lane.waiting.stream().limit(AHEAD_OF_URGENT).anyMatch(each -> effects.isAwaited(each.content()));
+        return lane.waiting.stream()
+                .limit(AHEAD_OF_URGENT)
+                .anyMatch(each -> effects.urgency(each.content()) != Urgency.NONE);
     }
 
     /** Returns whether the asks of a lane cannot be handled before its slot has moved. */
@@ -178,8 +180,8 @@ final class Outbox<C> {
         return lane.waiting.size() >= AHEAD_OF_URGENT && !hasUrgent(lane);
     }
 
-    private boolean isAwaitedAsk(C content) {
-        return effects.isOverdueAsk(content) && effects.isAwaited(content);
+    private boolean isOverdue(C content) {
+        return effects.urgency(content) == Urgency.OVERDUE;
     }
 
     private void pump(Lane<C> lane) {
@@ -371,7 +373,7 @@ final class Outbox<C> {
         if (isHeldUp(lane)) {
             for (Iterator<Message<C>> waiting = lane.waiting.iterator(); waiting.hasNext(); ) {
                 Message<C> message = waiting.next();
-                if (isAwaitedAsk(message.content())) {
+                if (isOverdue(message.content())) {
                     waiting.remove();
                     end(message, HELD_UP);
                 }

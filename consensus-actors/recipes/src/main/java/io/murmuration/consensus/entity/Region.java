@@ -67,14 +67,8 @@ public final class Region<C, A> implements LinkReports.Links {
         /** Says whether membership suspects the node of a place, or knows that it is gone. */
         boolean isSuspected(String place);
 
-        /** Says whether an actor that has to stop may be waiting for the answer to a message. */
-        boolean isAwaited(C content);
-
-        /**
-         * Says whether a message is an ask of an actor that has used half of its time to stop. It
-         * is dropped if it cannot be handled before its own slot has moved.
-         */
-        boolean isOverdueAsk(C content);
+        /** Returns {@link Urgency#of} a message; {@code NONE} for one of another node. */
+        Urgency urgency(C content);
 
         /** Says whether an id belongs to a slot, and there is such a slot. */
         boolean belongs(String id, int slot);
@@ -379,9 +373,7 @@ public final class Region<C, A> implements LinkReports.Links {
         proceed(now);
     }
 
-    /**
-     * {@link Effects#isAwaited} or {@link Effects#isOverdueAsk} has become true for some messages.
-     */
+    /** The {@link Effects#urgency} of some messages has risen. */
     public void hurry(long now) {
         outbox.hurry();
         proceed(now);

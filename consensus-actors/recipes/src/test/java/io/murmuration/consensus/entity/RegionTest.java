@@ -142,13 +142,9 @@ class RegionTest {
         }
 
         @Override
-        public boolean isAwaited(String content) {
-            return content.equals("ask");
-        }
-
-        @Override
-        public boolean isOverdueAsk(String content) {
-            return isAwaited(content) && isAskerOverdue;
+        public Urgency urgency(String content) {
+            boolean isAsk = content.equals("ask");
+            return Urgency.of(isAsk, isAsk, isAskerOverdue, false);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.SupervisorStrategy;
@@ -22,13 +23,16 @@ import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Guards;
 import io.murmuration.consensus.SingletonWorker;
+import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.membership.WireMessage;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -42,6 +46,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
@@ -60,6 +65,9 @@ class StopSignalTest {
 
     private static final Map<String, List<PersistentRepr>> ROWS = new ConcurrentHashMap<>();
 
+    private static final int FAILS = -1;
+    private static final int IS_REJECTED = -2;
+
     /** All nodes share it, like a database that answers after 100 ms. */
     public static final class Journal extends AsyncWriteJournal {
 
@@ -76,6 +84,13 @@ class StopSignalTest {
             return later(() -> {
                 List<Optional<Exception>> results = new ArrayList<>();
                 for (AtomicWrite write : writes) {
+                    Object event = write.payload().head().payload();
+                    if (event.equals(FAILS)) {
+                        throw new IllegalStateException("the database is away");
+                    } else if (event.equals(IS_REJECTED)) {
+                        results.add(Optional.of(new IllegalArgumentException("the event is too large")));
+                        continue;
+                    }
                     write.payload().foreach(rows(write.persistenceId())::add);
                     results.add(Optional.empty());
                 }
@@ -109,6 +124,10 @@ class StopSignalTest {
             super(PersistenceId.ofUniqueId(id));
         }
 
+        Cart(String id, BackoffSupervisorStrategy onFailure) {
+            super(PersistenceId.ofUniqueId(id), onFailure);
+        }
+
         @Override
         public Integer emptyState() {
             return 0;
@@ -128,6 +147,7 @@ class StopSignalTest {
     record Step(String kind, @Nullable ActorRef<String> replyTo) implements WireMessage {}
 
     private final List<String> log = new CopyOnWriteArrayList<>();
+    private final Map<String, Node> hostOf = new ConcurrentHashMap<>();
     private Cluster cluster;
 
     private static List<PersistentRepr> rows(String id) {
@@ -187,6 +207,106 @@ class StopSignalTest {
                 everywhere(node -> EntityType.of("cart", Integer.class, 12, entity -> new Cart(entity.id())));
 
         storesAll(carts, 150, () -> cluster.node(2).coordination().stopWorkers(Duration.ofSeconds(2)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, none", "-2, none", "-1, backoff", "-2, restart", "-2, stop"})
+    void aCommandWhoseWriteFailsIsReportedAndTheOthersAreStored(int bad, String supervision) {
+        List<WorkerEvent> events = new CopyOnWriteArrayList<>();
+        Duration pause = Duration.ofSeconds(1);
+        Function<String, Behavior<Integer>> cart = id -> switch (supervision) {
+            case "backoff" -> new Cart(id, SupervisorStrategy.restartWithBackoff(pause, pause, 0));
+            case "restart" -> Behaviors.supervise(new Cart(id)).onFailure(SupervisorStrategy.restart());
+            case "stop" -> Behaviors.supervise(new Cart(id)).onFailure(SupervisorStrategy.stop());
+            default -> new Cart(id);
+        };
+        Entities<Integer> carts =
+                everywhere(node -> EntityType.<Integer>of("cart", Integer.class, 12, entity -> cart.apply(entity.id()))
+                        .withListener(events::add));
+
+        List.of(0, bad, 1, 2).forEach(carts.entity("ann")::tell);
+        cluster.time().advance(Duration.ofSeconds(5));
+
+        assertThat(rows("ann")).extracting(PersistentRepr::payload).containsExactly(0, 1, 2);
+        assertThat(events).filteredOn(WorkerEvent.Unknown.class::isInstance).hasSize(1);
+        assertThat(carts.stats().unknown()).isOne();
+    }
+
+    @Test
+    void aCommandWhoseNodeCrashesDuringItsWriteIsReported() {
+        List<Node> hosts = new CopyOnWriteArrayList<>();
+        Function<Node, EntityType<Integer>> type = node -> EntityType.of("cart", Integer.class, 1, entity -> {
+            hosts.add(node);
+            return new Cart(entity.id());
+        });
+        everywhere(type).entity("ann").tell(0);
+        cluster.await("the first write", () -> rows("ann").size() == 1);
+        Node sender = cluster.node(hosts.contains(cluster.node(1)) ? 2 : 1);
+        Entities<Integer> carts = sender.coordination().entities(type.apply(sender));
+
+        carts.entity("ann").tell(1);
+        cluster.time().advance(Duration.ofMillis(50));
+        cluster.faults().crash(hosts.get(0));
+
+        cluster.await("the report", () -> carts.stats().unknown() == 1);
+    }
+
+    /** Asks the next id from the callback of a first ask, and has no stop message. */
+    private EntityType<Step> relays(Node node) {
+        return EntityType.of(
+                "relay",
+                Step.class,
+                8,
+                entity -> Behaviors.receive((context, step) -> {
+                    ActorRef<String> replyTo = Objects.requireNonNull(step.replyTo());
+                    Entities<Step> relays = node.coordination().entities(relays(node));
+                    hostOf.put(entity.id(), node);
+                    switch (step.kind()) {
+                        case "slow" ->
+                            context.pipeToSelf(
+                                    relays.entity("clock " + entity.id())
+                                            .<String>ask(next -> new Step("wait", next), Duration.ofMinutes(1))
+                                            .thenCompose(waited -> ask(relays, "stock " + entity.id(), "answer")),
+                                    (answer, failure) -> new Step(failure == null ? answer : "failed", replyTo));
+                        case "in vain" ->
+                            context.pipeToSelf(
+                                    ask(relays, "stock " + entity.id(), "ignore"),
+                                    (answer, failure) -> new Step(failure == null ? answer : "failed", replyTo));
+                        case "wait" ->
+                            context.getSystem()
+                                    .scheduler()
+                                    .scheduleOnce(
+                                            Duration.ofMillis(300),
+                                            () -> replyTo.tell("waited"),
+                                            context.getExecutionContext());
+                        case "ignore" -> {}
+                        default -> replyTo.tell(step.kind());
+                    }
+                    return Behaviors.same();
+                }));
+    }
+
+    private static CompletionStage<String> ask(Entities<Step> entities, String id, String kind) {
+        return entities.entity(id).ask(replyTo -> new Step(kind, replyTo), Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"slow, answer, 1500", "in vain, failed, 3500"})
+    void anEntityWithoutAStopMessageStopsAfterItsOwnAsk(String kind, String expected, int millis) {
+        Entities<Step> relays = everywhere(this::relays);
+        List<String> ids = IntStream.range(0, 24).mapToObj(id -> "order " + id).toList();
+        ids.forEach(id -> ask(relays, id, kind).thenAccept(log::add));
+        cluster.time().advance(Duration.ofMillis(50));
+        long moved = ids.stream()
+                .filter(id -> !cluster.node(1).equals(hostOf.get(id)))
+                .count();
+
+        cluster.node(2).coordination().stopWorkers(Duration.ofMinutes(1));
+        cluster.node(3).coordination().stopWorkers(Duration.ofMinutes(1));
+        cluster.time().advance(Duration.ofMillis(millis));
+
+        assertThat(moved).isPositive();
+        assertThat(log).hasSize(kind.equals("slow") ? ids.size() : (int) moved).containsOnly(expected);
     }
 
     private ActorRef<String> singleton(Behavior<String> behavior) {

@@ -8,6 +8,7 @@ import io.murmuration.consensus.entity.Link.Frame;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.Message;
 import io.murmuration.consensus.entity.Region;
+import io.murmuration.consensus.entity.Urgency;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -33,10 +34,10 @@ final class Actors implements Region.Effects<Letter, Life> {
         cluster = node.cluster;
     }
 
-    Letter send(int id, boolean isOverdueAsk, @Nullable Life origin) {
-        Letter letter = new Letter(cluster.nextNumber(), node, id, isOverdueAsk, origin);
+    Letter send(int id, boolean isAsk, @Nullable Life origin) {
+        Letter letter = new Letter(cluster.nextNumber(), node, id, isAsk, origin);
         cluster.judge.sent(letter);
-        if (origin != null && isOverdueAsk) {
+        if (origin != null && isAsk) {
             origin.asks.add(letter);
         }
         node.region.send(id % cluster.plan().slots(), Region.workerId(id), letter, node.nowNanos());
@@ -181,15 +182,10 @@ final class Actors implements Region.Effects<Letter, Life> {
     }
 
     @Override
-    public boolean isAwaited(Letter content) {
-        boolean ofStopping = content.isOfStopping();
+    public Urgency urgency(Letter content) {
         return content.sender == node
-                && (overdue > 0 ? ofStopping || content.isOverdueAsk : ofStopping && content.isOverdueAsk);
-    }
-
-    @Override
-    public boolean isOverdueAsk(Letter content) {
-        return content.sender == node && content.isOverdueAsk();
+                ? Urgency.of(content.isAsk, content.isOfStopping(), content.isOfOverdue(), overdue > 0)
+                : Urgency.NONE;
     }
 
     @Override

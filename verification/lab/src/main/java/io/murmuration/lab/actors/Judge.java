@@ -78,7 +78,10 @@ final class Judge {
             cluster.tally().add(Count.BUFFERS_FULL, isFull ? 1 : 0);
             boolean mayFail = isFull
                     ? cluster.plan().has(ActorsPlan.Feature.SMALL_BUFFERS)
-                    : isDropped && letter.isOverdueAsk() && !cluster.plan().answersAllAsks();
+                    : isDropped
+                            && letter.isAsk
+                            && letter.isOfOverdue()
+                            && !cluster.plan().answersAllAsks();
             Invariant.ALL_HANDLED.require(!isOrderly || mayFail, () -> letter + " ends as " + loss);
         }
     }
@@ -116,7 +119,7 @@ final class Judge {
                 // Such an ask fails by its timeout.
                 boolean isCutOff = !isOrderly && replier != null && (forgets || !replier.isRunning());
                 Invariant.REPLIES.require(
-                        !letter.isOverdueAsk || letter.isAnswered || letter.loss != null || isCutOff,
+                        !letter.isAsk || letter.isAnswered || letter.loss != null || isCutOff,
                         () -> letter + " has neither a reply nor a failure");
             }
             if (letter.loss != null && letter.isBegun) {

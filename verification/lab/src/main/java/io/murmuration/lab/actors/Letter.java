@@ -12,7 +12,7 @@ final class Letter {
     final long number;
     final Node sender;
     final int id;
-    final boolean isOverdueAsk;
+    final boolean isAsk;
 
     /** The actor that has sent it; null for other code of the application. */
     final @Nullable Life origin;
@@ -34,11 +34,11 @@ final class Letter {
 
     boolean isAnswered;
 
-    Letter(long number, Node sender, int id, boolean isOverdueAsk, @Nullable Life origin) {
+    Letter(long number, Node sender, int id, boolean isAsk, @Nullable Life origin) {
         this.number = number;
         this.sender = sender;
         this.id = id;
-        this.isOverdueAsk = isOverdueAsk;
+        this.isAsk = isAsk;
         this.origin = origin;
         sentNanos = sender.cluster.nowNanos();
     }
@@ -47,12 +47,12 @@ final class Letter {
         return origin != null && origin.run.isStopping;
     }
 
-    boolean isOverdueAsk() {
-        return isOverdueAsk && origin != null && origin.run.isOverdue;
+    boolean isOfOverdue() {
+        return origin != null && origin.run.isOverdue;
     }
 
     @Override
     public String toString() {
-        return (isOverdueAsk ? "ask " : "message ") + number + " of " + sender + " for id " + id;
+        return (isAsk ? "ask " : "message ") + number + " of " + sender + " for id " + id;
     }
 }

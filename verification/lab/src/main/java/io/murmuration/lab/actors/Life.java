@@ -131,7 +131,7 @@ final class Life {
             end();
             return;
         }
-        if (letter.isOverdueAsk) {
+        if (letter.isAsk) {
             reply(message);
         }
         if (letter.origin == null) {

@@ -100,7 +100,7 @@ final class TrafficNode {
     private static final int BUFFER = 100_000;
     private static final int TICKS_A_SECOND = 20;
 
-    /** Paces the sender: Akka's stash holds 4,096 commands, and its JDBC journal 1,000 writes. */
+    /** Paces the sender: a slow journal would fill the buffer. */
     private static final int OPEN_ASKS = 128;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -111,6 +111,7 @@ final class TrafficNode {
             murmuration.membership.silence { floor = 30 s, ceiling = 40 s }
             murmuration.consensus { transient = on, client.candidate-ttl = 30 s }
             akka.persistence.journal.plugin = jdbc-journal
+            jdbc-journal.bufferSize = 100000
             jdbc-journal.circuit-breaker.call-timeout = 60 s
             jdbc-journal.slick {
               profile = "slick.jdbc.PostgresProfile$"

@@ -23,12 +23,23 @@ final class AkkaStash {
     private AkkaStash() {}
 
     static boolean wouldTake(Behavior<?> behavior) {
-        Behavior<?> innermost = behavior;
-        while (innermost instanceof InterceptorImpl<?, ?> outer) {
-            innermost = outer.nestedBehavior();
-        }
         return isInBackoff(behavior)
-                || (isPersistent(behavior) && !innermost.getClass().getName().endsWith("$HandlingCommands"));
+                || (isPersistent(behavior) && !state(behavior).endsWith("$HandlingCommands"));
+    }
+
+    /** Returns whether a persistent actor writes events, its state or a snapshot. */
+    static boolean isWriting(Behavior<?> behavior) {
+        if (!isPersistent(behavior) || isInBackoff(behavior)) {
+            return false;
+        }
+        String state = state(behavior);
+        return state.contains("$Persisting") || state.endsWith("$StoringSnapshot");
+    }
+
+    private static String state(Behavior<?> behavior) {
+        return behavior instanceof InterceptorImpl<?, ?> outer
+                ? state(outer.nestedBehavior())
+                : behavior.getClass().getName();
     }
 
     static boolean isPersistent(Behavior<?> behavior) {

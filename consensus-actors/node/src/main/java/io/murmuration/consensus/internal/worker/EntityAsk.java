@@ -32,6 +32,8 @@ final class EntityAsk<R> extends DirectRef implements LocalRef {
     private final ActorPath path;
     private final CompletableFuture<R> reply = new CompletableFuture<>();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private final @Nullable Origin origin = Origin.CURRENT.get();
+    private final @Nullable OpenAsks ofOrigin = origin == null ? null : origin.asks();
     private volatile @Nullable Cancellable timer;
 
     EntityAsk(EntitySender<?> sender, String id, Duration timeout) {
@@ -46,6 +48,9 @@ final class EntityAsk<R> extends DirectRef implements LocalRef {
     boolean begin() {
         ActorSystem<?> system = sender.system();
         provider().registerTempActor(this, path);
+        if (ofOrigin != null) {
+            ofOrigin.begun(this);
+        }
         try {
             timer = system.scheduler().scheduleOnce(Timing.bounded(timeout), this::expire, system.executionContext());
             return true;
@@ -74,7 +79,7 @@ final class EntityAsk<R> extends DirectRef implements LocalRef {
 
     private void expire() {
         if (end()) {
-            reply.completeExceptionally(sender.timeout(id, timeout));
+            complete(null, sender.timeout(id, timeout));
         }
     }
 
@@ -94,12 +99,26 @@ final class EntityAsk<R> extends DirectRef implements LocalRef {
         }
     }
 
-    @SuppressWarnings("unchecked") // only an address for this type was given out
     private void complete(Object answer) {
-        if (answer instanceof Failure failure) {
-            reply.completeExceptionally(failure.exception(sender.describe(id)));
-        } else {
-            reply.complete((R) answer);
+        complete(answer, answer instanceof Failure failure ? failure.exception(sender.describe(id)) : null);
+    }
+
+    /** What a callback sends or asks counts as sent by the actor that has asked. */
+    @SuppressWarnings("unchecked") // only an address for this type was given out
+    private void complete(@Nullable Object answer, @Nullable Exception failure) {
+        Origin ofThread = Origin.CURRENT.get();
+        Origin.CURRENT.set(origin);
+        try {
+            if (failure == null) {
+                reply.complete((R) answer);
+            } else {
+                reply.completeExceptionally(failure);
+            }
+        } finally {
+            Origin.CURRENT.set(ofThread);
+            if (ofOrigin != null) {
+                ofOrigin.ended(this);
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.Signal;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.BehaviorImpl.FailedBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.EntityContext;
@@ -17,6 +18,7 @@ import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +31,14 @@ import scala.util.control.NonFatal;
  * <p>It catches what the behavior throws: Akka would keep that exception for as long as the host
  * lives, since the host watches with a message of its own.
  */
-final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext {
+final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext, Origin {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityGuard.class);
     private static final Loss INTERRUPTED =
             Loss.unknown(Reason.UNAVAILABLE, "it was interrupted, because its node stops");
+
+    private static final Loss NOT_WRITTEN = Loss.unknown(
+            Reason.MACHINE, "the write of its persistent actor has failed; the cause is in the log of its node");
 
     /** The limits of the messages that follow each other without the mailbox. */
     private static final int TURN = 32;
@@ -45,6 +50,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     /** The next message, while Akka would only stash it. */
     private @Nullable Delivery<EntityMessage> held;
+
+    /** Whether a persistent actor writes for the last message, which ends with that write. */
+    private boolean writes;
+
+    /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
+    private @Nullable OpenAsks asks;
 
     private EntityGuard(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity) {
         super(Object.class);
@@ -100,9 +111,23 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     }
 
     @Override
+    public SlotRun run() {
+        return run;
+    }
+
+    /** An actor with a stop message decides by itself what it waits for. */
+    @Override
+    public @Nullable OpenAsks asks() {
+        if (asks == null && run.region.type().settings().stopMessage() == null) {
+            asks = new OpenAsks();
+        }
+        return asks;
+    }
+
+    @Override
     public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
         run.busy().enter();
-        run.begin();
+        run.begin(this);
         try {
             return isValid() ? target.start(context) : expired();
         } catch (Throwable e) {
@@ -117,7 +142,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         run.busy().enter();
-        run.begin();
+        run.begin(this);
         try {
             if (!isValid()) {
                 return expired();
@@ -128,10 +153,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             } else if (message instanceof StopSignal.Deadline) {
                 run.region.reports().unfinished(context.asJava().getSelf());
                 return Behaviors.stopped();
+            } else if (message instanceof OpenAsks.Overdue) {
+                Objects.requireNonNull(asks).overdue();
+                return Behaviors.same();
             }
             offerAgain(context);
             Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
-            return Behavior.start(target.apply(context, own), context);
+            return afterWrite(context, Behavior.start(target.apply(context, own), context));
         } catch (Throwable e) {
             return failed(e);
         } finally {
@@ -166,9 +194,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                 return Behaviors.same();
             }
             next = apply(context, message, target);
+            writes = AkkaStash.isWriting(next);
+            if (writes) {
+                return next;
+            }
             boolean goesOn =
                     next == Behaviors.same() && count < TURN && run.region.nowNanos() - begunNanos < TURN_NANOS;
-            delivery = run.region.handled(entity, null, goesOn);
+            delivery = run.region.handled(entity, lossOf(next), goesOn);
         }
         return next;
     }
@@ -191,14 +223,17 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     public Behavior<Object> aroundSignal(
             TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
         run.busy().enter(signal);
-        run.begin();
+        run.begin(this);
         try {
             boolean stops = signal == StopSignal.SIGNAL;
             if ((stops || signal instanceof Terminated) && !isValid()) {
                 return expired();
             }
             if (stops) {
-                return StopSignal.give(context, target, run.region.type().settings());
+                WorkerSettings<?> settings = run.region.type().settings();
+                return asks != null && asks.postpones(context.asJava(), settings.stopDeadline())
+                        ? Behaviors.same()
+                        : StopSignal.give(context, target, settings);
             } else if (!(signal instanceof PostStop)) {
                 offerAgain(context);
             }
@@ -208,6 +243,27 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         } finally {
             run.end();
         }
+    }
+
+    /** A supervisor that stops its actor passes the exception on in this way. */
+    private static @Nullable Loss lossOf(Behavior<?> next) {
+        return next instanceof FailedBehavior failed
+                ? Loss.unknown(Reason.MACHINE, Packing.describe(failed.cause()))
+                : null;
+    }
+
+    /** Ends the message for which the actor has written, if that is over. */
+    private Behavior<Object> afterWrite(TypedActorContext<Object> context, Behavior<Object> next) {
+        if (writes) {
+            Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
+            writes = AkkaStash.isWriting(now);
+            if (!writes) {
+                // A supervisor has stopped the actor, restarted it, or waits to do so.
+                boolean hasFailed = lossOf(now) != null || AkkaStash.wouldTake(now);
+                run.region.handled(entity, hasFailed ? NOT_WRITTEN : null, false);
+            }
+        }
+        return next;
     }
 
     /** What the actor handles now may end its write or its backoff. */
@@ -227,6 +283,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     private Behavior<Object> failed(Throwable thrown) {
         if (thrown instanceof Error error && !NonFatal.apply(error)) {
             throw error;
+        }
+        if (writes) {
+            run.region.handled(entity, Loss.unknown(Reason.MACHINE, Packing.describe(thrown)), false);
         }
         WorkerType<?> type = run.region.type();
         Throwable printable = ListenerCalls.printable(thrown);

@@ -48,7 +48,7 @@ public final class EntitySender<M> {
     }
 
     private Plain plain(M message, @Nullable ActorRef<Object> replyTo) {
-        return new Plain(Objects.requireNonNull(message, "the message is null"), replyTo, SlotRun.current());
+        return new Plain(Objects.requireNonNull(message, "the message is null"), replyTo, Origin.currentRun());
     }
 
     public <R> CompletionStage<R> ask(int slot, String id, Function<ActorRef<R>, M> message, Duration timeout) {

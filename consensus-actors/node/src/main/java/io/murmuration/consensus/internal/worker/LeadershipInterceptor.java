@@ -74,7 +74,7 @@ final class LeadershipInterceptor extends BehaviorInterceptor<Object, Object> {
      * {@link InterruptedException} on to the thread of its dispatcher.
      */
     private Behavior<Object> run(TypedActorContext<Object> context, Supplier<Behavior<Object>> code) {
-        run.begin();
+        run.begin(run);
         try {
             return code.get();
         } catch (Exception e) {

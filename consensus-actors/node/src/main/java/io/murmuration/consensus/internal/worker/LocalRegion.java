@@ -13,6 +13,7 @@ import io.murmuration.consensus.entity.Link;
 import io.murmuration.consensus.entity.LinkReports;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.Region;
+import io.murmuration.consensus.entity.Urgency;
 import io.murmuration.consensus.internal.worker.EntityMessage.Batch;
 import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
 import io.murmuration.consensus.internal.worker.EntityMessage.LinkFrame;
@@ -110,7 +111,7 @@ final class LocalRegion<M> {
     private ActorRef<Object> proxy(int slot) {
         String id = Region.workerId(slot);
         return Places.register(node.system(), name + "-" + slot, message -> {
-            Plain plain = new Plain(message, null, SlotRun.current());
+            Plain plain = new Plain(message, null, Origin.currentRun());
             if (type.type().isInstance(message)) {
                 send(slot, id, plain);
             } else {
@@ -495,7 +496,8 @@ final class LocalRegion<M> {
             if (Places.isOld(to)) {
                 old.transmit(to, frame);
             } else {
-                resolved.computeIfAbsent(to, resolver::resolveActorRef).tell(new LinkFrame(place, frame));
+                resolved.computeIfAbsent(to, at -> Places.resolve(node.system(), at))
+                        .tell(new LinkFrame(place, frame));
             }
         }
 
@@ -532,27 +534,17 @@ final class LocalRegion<M> {
             return node.members().isSuspected(at);
         }
 
-        /**
-         * The ask of an actor that stops is awaited. So may be what it tells, and an ask from the
-         * callback of one of its futures. These count once a stop on this node is overdue.
-         */
         @Override
-        public boolean isAwaited(EntityMessage content) {
+        public Urgency urgency(EntityMessage content) {
             if (!(content instanceof Plain plain)) {
-                return false;
+                return Urgency.NONE;
             }
-            boolean isOfStopping = plain.origin() != null && plain.origin().isStopping;
-            boolean isAsk = plain.replyTo() != null;
-            return node.overdue.get() > 0 ? isOfStopping || isAsk : isOfStopping && isAsk;
-        }
-
-        @Override
-        public boolean isOverdueAsk(EntityMessage content) {
-            return content instanceof Plain plain
-                    && plain.replyTo() != null
-                    && plain.origin() != null
-                    && plain.origin().isOverdue
-                    && plain.origin().isStopping;
+            SlotRun origin = plain.origin();
+            return Urgency.of(
+                    plain.replyTo() != null,
+                    origin != null && origin.isStopping,
+                    origin != null && origin.isOverdue,
+                    node.overdue.get() > 0);
         }
 
         @Override

@@ -3,10 +3,13 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.ActorPath;
 import akka.actor.ActorRefProvider;
 import akka.actor.ExtendedActorSystem;
+import akka.actor.InternalActorRef;
 import akka.actor.LocalRef;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
+import akka.remote.RemoteActorRef;
+import akka.remote.artery.Association;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.internal.actor.DirectRef;
 import java.util.function.Consumer;
@@ -75,6 +78,19 @@ final class Places {
 
     static ActorRefProvider provider(ActorSystem<?> system) {
         return ((ExtendedActorSystem) system.classicSystem()).provider();
+    }
+
+    /**
+     * Returns the reference for the place of another node. It uses Artery's control stream, where no
+     * message of the application is before a frame. In the ordinary stream, a backlog of those would
+     * look like a link that has failed. The window of a link bounds what it adds to that stream.
+     */
+    static ActorRef<Object> resolve(ActorSystem<?> system, String place) {
+        InternalActorRef ref = (InternalActorRef) provider(system).resolveActorRef(place);
+        if (ref instanceof RemoteActorRef remote) {
+            remote.cachedSendQueueIndex_$eq(Association.ControlQueueIndex());
+        }
+        return Adapter.toTyped(ref);
     }
 
     /** Returns a reference that other nodes can reach too, and whose sender calls the receiver. */

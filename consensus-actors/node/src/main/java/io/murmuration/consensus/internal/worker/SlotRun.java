@@ -4,9 +4,7 @@ import io.murmuration.consensus.Leadership;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a slot on this node, from its start until its actors have ended. Thread-safe. */
-final class SlotRun {
-
-    private static final ThreadLocal<@Nullable SlotRun> CURRENT = new ThreadLocal<>();
+final class SlotRun implements Origin {
 
     final LocalRegion<?> region;
     final int slot;
@@ -28,14 +26,20 @@ final class SlotRun {
         this.leadership = leadership;
     }
 
-    /** Returns the run of the actor that this thread runs; null outside workers and entities. */
-    static @Nullable SlotRun current() {
-        return CURRENT.get();
+    @Override
+    public SlotRun run() {
+        return this;
+    }
+
+    /** A child stops with its parent, whatever it has asked. */
+    @Override
+    public @Nullable OpenAsks asks() {
+        return null;
     }
 
     /** This thread begins to run code of the application, and has entered {@link #busy}. */
-    void begin() {
-        CURRENT.set(this);
+    void begin(Origin origin) {
+        CURRENT.set(origin);
     }
 
     BusyThreads busy() {

@@ -229,7 +229,7 @@ public final class Workers {
     }
 
     private SlotRun runAbove(ActorPath actor) {
-        SlotRun current = SlotRun.current();
+        SlotRun current = Origin.currentRun();
         if (current != null) {
             return current;
         }
