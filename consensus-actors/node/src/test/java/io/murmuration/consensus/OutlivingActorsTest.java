@@ -125,6 +125,10 @@ class OutlivingActorsTest {
                 node.coordination.singleton(SingletonWorker.of(worker, String.class, token -> deaf(worker)));
         actor.tell("work");
         assertThat(next()).isEqualTo(worker + " is busy");
+        succeed(worker);
+    }
+
+    private void succeed(String worker) {
         other.coordination.singleton(SingletonWorker.of(worker, String.class, token -> {
             seen.add(worker + " succeeds");
             return Behaviors.ignore();
@@ -188,6 +192,49 @@ class OutlivingActorsTest {
         gate("mail").complete(true);
         assertThat(next()).isEqualTo("mail succeeds");
         assertEnds(keeper);
+    }
+
+    @Test
+    void theThreadOfAChildWithoutAGuardKeepsThePlaceOfItsOwnWorkerOnly() throws InterruptedException {
+        stuck("mail");
+        node.coordination.singleton(SingletonWorker.of(
+                "billing",
+                String.class,
+                token -> Behaviors.setup(context -> {
+                    context.spawnAnonymous(deaf("billing")).tell("work");
+                    return Behaviors.empty();
+                })));
+        assertThat(next()).isEqualTo("billing is busy");
+        succeed("billing");
+
+        node.leave();
+
+        awaitRenewal(other, standIn(WorkerNames.singleton("billing")));
+        assertThat(seen).isEmpty();
+        gate("billing").complete(true);
+        assertThat(next()).isEqualTo("billing succeeds");
+    }
+
+    @Test
+    void thePlaceIsKeptAtTheOnlyVoterWhenThatStartsAgainInTheSameProcess(@TempDir Path data)
+            throws InterruptedException {
+        nodes.forEach(TestNode::close);
+        nodes.clear();
+        String alone =
+                STOPS_SOON + "murmuration.consensus { role = voter, storage = disk, data-dir = \"" + data + "\" }";
+        node = started("node", alone);
+        node.coordination
+                .singleton(SingletonWorker.of("billing", String.class, token -> deaf("billing")))
+                .tell("work");
+        assertThat(next()).isEqualTo("billing is busy");
+        node.leave();
+        other = TestNode.joined("node", common + alone, List.of());
+        nodes.add(other);
+        get(other.coordination.start());
+
+        long lease = standIn(WorkerNames.singleton("billing"));
+        awaitRenewal(other, lease);
+        awaitRenewal(other, lease);
     }
 
     @Test

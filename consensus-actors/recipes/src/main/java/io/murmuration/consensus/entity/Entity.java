@@ -37,6 +37,9 @@ public final class Entity<C, A> {
     /** Whether it has asked to be stopped. */
     boolean passivates;
 
+    /** Whether it waits for the answer to an ask, and so is not idle. */
+    boolean isAsking;
+
     /** Since when it is idle, or stopping. */
     long sinceNanos;
 

@@ -357,7 +357,21 @@ final class Lives<C, A> {
             stop(entity);
         } else if (entity.backlog != null) {
             deliverNext(entity);
-        } else if (!entity.stopping && !settings.areWorkers()) {
+        } else {
+            rest(entity);
+        }
+    }
+
+    void asks(Entity<C, A> entity, boolean isAsking) {
+        entity.isAsking = isAsking;
+        entity.unlink();
+        if (entity.hasTaken && entity.current == null && entity.backlog == null) {
+            rest(entity);
+        }
+    }
+
+    private void rest(Entity<C, A> entity) {
+        if (!entity.stopping && !entity.isAsking && !settings.areWorkers()) {
             entity.sinceNanos = nowNanos;
             entity.linkBefore(idle);
             evict();

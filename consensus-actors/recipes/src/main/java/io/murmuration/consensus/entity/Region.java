@@ -366,6 +366,12 @@ public final class Region<C, A> implements LinkReports.Links {
         lives.passivate(entity);
     }
 
+    /** An entity has begun or ceased to wait for answers. Meanwhile it is not idle. */
+    public void asks(Entity<C, A> entity, boolean isAsking, long now) {
+        lives.nowNanos = now;
+        lives.asks(entity, isAsking);
+    }
+
     /** The actor of a life has ended, or will never start. Does nothing the second time. */
     public void ended(Entity<C, A> entity, long now) {
         lives.nowNanos = now;

@@ -39,6 +39,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -210,13 +212,21 @@ class StopSignalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"-1, none", "-2, none", "-1, backoff", "-2, restart", "-2, stop"})
+    @CsvSource({"-1, none", "-2, none", "-1, backoff", "-2, restart", "-2, stop", "-2, loader"})
     void aCommandWhoseWriteFailsIsReportedAndTheOthersAreStored(int bad, String supervision) {
         List<WorkerEvent> events = new CopyOnWriteArrayList<>();
         Duration pause = Duration.ofSeconds(1);
         Function<String, Behavior<Integer>> cart = id -> switch (supervision) {
             case "backoff" -> new Cart(id, SupervisorStrategy.restartWithBackoff(pause, pause, 0));
             case "restart" -> Behaviors.supervise(new Cart(id)).onFailure(SupervisorStrategy.restart());
+            case "loader" ->
+                Behaviors.supervise(Behaviors.<Integer>withStash(
+                                9,
+                                stash -> Behaviors.receiveMessage(first -> {
+                                    stash.stash(first);
+                                    return stash.unstashAll(new Cart(id));
+                                })))
+                        .onFailure(SupervisorStrategy.restart());
             case "stop" -> Behaviors.supervise(new Cart(id)).onFailure(SupervisorStrategy.stop());
             default -> new Cart(id);
         };
@@ -249,6 +259,120 @@ class StopSignalTest {
         cluster.faults().crash(hosts.get(0));
 
         cluster.await("the report", () -> carts.stats().unknown() == 1);
+    }
+
+    /** Stores each command. The test adds what it does before and after the write. */
+    private static final class Eager extends EventSourcedBehavior<Integer, Integer, Integer> {
+
+        private final IntPredicate stores;
+        private final IntConsumer stored;
+
+        Eager(String id, IntPredicate stores, IntConsumer stored) {
+            super(PersistenceId.ofUniqueId(id));
+            this.stores = stores;
+            this.stored = stored;
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<Integer, Integer, Integer> commandHandler() {
+            return (size, item) -> stores.test(item)
+                    ? Effect().persist(item).thenRun(() -> stored.accept(item))
+                    : Effect().none();
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return (size, item) -> size + 1;
+        }
+    }
+
+    private ActorRef<Integer> persistent(Behavior<Integer> behavior) {
+        return cluster.node(1).coordination().singleton(SingletonWorker.of("it", Integer.class, token -> behavior));
+    }
+
+    @Test
+    void aCommandHasItsTurnWhileTheActorWritesOneOwnMessageAfterTheOther() {
+        ActorRef<Integer> worker = persistent(Behaviors.setup(context -> {
+            context.getSelf().tell(0);
+            context.getSelf().tell(0);
+            return new Eager("it", item -> true, item -> context.getSelf().tell(0));
+        }));
+        cluster.await("it writes", () -> rows("it").size() > 3);
+
+        worker.tell(7);
+        cluster.time().advance(Duration.ofSeconds(1));
+
+        assertThat(rows("it")).extracting(PersistentRepr::payload).contains(7);
+    }
+
+    @Test
+    void ownMessagesThatCameDuringAWriteEachPassTheGuard() {
+        ActorRef<Integer> worker = persistent(Behaviors.setup(context -> new Eager(
+                "it",
+                item -> {
+                    log.add("item " + item);
+                    if (item == 0) {
+                        List.of(1, 2).forEach(context.getSelf()::tell);
+                    } else {
+                        Guards.leadership(context).invalidate();
+                    }
+                    return item == 0;
+                },
+                item -> {})));
+
+        worker.tell(0);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 0", "item 1");
+    }
+
+    @Test
+    void anAskThatFollowsAWriteIsAnsweredThoughTheStopCameDuringTheWrite() {
+        Entities<Step> relays = everywhere(this::relays);
+        ActorRef<Integer> worker = persistent(Behaviors.setup(context -> new Eager(
+                "it",
+                item -> log.add("item " + item) && item == 0,
+                item -> context.pipeToSelf(ask(relays, "clock", "wait"), (answer, failure) -> 1))));
+        worker.tell(0);
+        while (log.isEmpty()) {
+            cluster.time().advance(Duration.ofMillis(20));
+        }
+
+        handOver(Duration.ofSeconds(2));
+
+        assertThat(log).containsExactly("item 0", "item 1");
+    }
+
+    @Test
+    void aWriteThatFailsDuringAStopDoesNotCancelTheStop() {
+        Duration pause = Duration.ofSeconds(1);
+        ActorRef<Integer> worker = persistent(new Cart("it", SupervisorStrategy.restartWithBackoff(pause, pause, 0)));
+        worker.tell(0);
+        cluster.await("the first write", () -> rows("it").size() == 1);
+        worker.tell(FAILS);
+        cluster.time().advance(Duration.ofMillis(20));
+
+        cluster.node(1).coordination().handOver("it");
+        worker.tell(1);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(rows("it")).extracting(PersistentRepr::payload).containsExactly(0, 1);
+    }
+
+    @Test
+    void anEntityThatWaitsForAnAnswerIsNotStoppedAsIdle() {
+        Entities<Step> relays = everywhere(node -> relays(node).withMaxActive(1));
+        ask(relays, "order", "in vain").thenAccept(log::add);
+
+        IntStream.range(0, 30).forEach(id -> ask(relays, "other " + id, "answer"));
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        assertThat(log).isEmpty();
     }
 
     /** Asks the next id from the callback of a first ask, and has no stop message. */

@@ -422,6 +422,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     private Behavior<Command> onEndpoints(Endpoints changed) {
         tickSoon();
         endpoints = changed.known();
+        DetachedClient.offer(clusterId, endpoints);
         long now = runtime.nowNanos();
         all().forEach(group -> group.core.endpoints(endpoints, now));
         return this;

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class DetachedClient implements Timing, AutoCloseable {
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
     private static final Duration FOLLOW = Duration.ofSeconds(1);
 
+    /** A node that starts again in this process may be the only replica, at another port. */
+    private static final Set<DetachedClient> RUNNING = ConcurrentHashMap.newKeySet();
+
     private final Origin origin;
     private final EventLoop loop = EventLoop.start(Daemons.named("murmuration-detached-client"), 0);
     private final Map<Long, CompletableFuture<Response>> calls = new HashMap<>();
@@ -65,11 +69,28 @@ public final class DetachedClient implements Timing, AutoCloseable {
 
     static DetachedClient start(Origin origin) {
         DetachedClient client = new DetachedClient(origin);
+        RUNNING.add(client);
         client.loop.execute(() -> {
             client.core.endpoints(origin.endpoints(), client.nowNanos());
             client.follow();
         });
         return client;
+    }
+
+    /** Tells those of this process where another of its nodes finds the replicas of a cluster. */
+    static void offer(long clusterId, List<String> endpoints) {
+        for (DetachedClient client : RUNNING) {
+            if (client.origin.clusterId() == clusterId && !endpoints.isEmpty()) {
+                client.loop.execute(() -> client.use(endpoints));
+            }
+        }
+    }
+
+    private void use(List<String> known) {
+        Set<String> endpoints = new LinkedHashSet<>(known);
+        endpoints.addAll(origin.endpoints());
+        endpoints.remove("");
+        core.endpoints(List.copyOf(endpoints), nowNanos());
     }
 
     /**
@@ -118,13 +139,9 @@ public final class DetachedClient implements Timing, AutoCloseable {
         status.whenComplete((response, failure) -> {
             if (response instanceof Response.Group group) {
                 hasAnswer = true;
-                Set<String> endpoints = new LinkedHashSet<>();
-                group.status()
-                        .replicas()
-                        .forEach(each -> endpoints.add(each.address().endpoint()));
-                endpoints.addAll(origin.endpoints());
-                endpoints.remove("");
-                core.endpoints(List.copyOf(endpoints), nowNanos());
+                use(group.status().replicas().stream()
+                        .map(each -> each.address().endpoint())
+                        .toList());
             }
             after(FOLLOW, this::follow);
         });
@@ -154,6 +171,7 @@ public final class DetachedClient implements Timing, AutoCloseable {
     /** Closes the connections and ends the thread. Requests that are under way get no answer. */
     @Override
     public void close() {
+        RUNNING.remove(this);
         loop.execute(() -> {
             if (transport != null) {
                 transport.close();

@@ -5,11 +5,13 @@ import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 
 /**
  * Says when Akka would only stash a message: while a persistent actor recovers or writes, and while
  * a supervisor waits to restart its actor. There the message would be out of reach. It could not
- * move with its slot, and would vanish if the actor stopped. So it waits in the region meanwhile.
+ * move with its slot, would vanish if the actor stopped, and would be handled without a look at the
+ * session. So it waits before the guard meanwhile.
  *
  * <p>Akka has no API for this. {@code StopSignalTest} holds what this class assumes.
  */
@@ -19,6 +21,9 @@ final class AkkaStash {
             .filter(field -> field.getName().endsWith("restartingInProgress") && field.trySetAccessible())
             .findAny()
             .orElseThrow(() -> new IllegalStateException("this version of Akka is not supported"));
+
+    private static final Pattern FAILED_WRITE =
+            Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
     private AkkaStash() {}
 
@@ -34,6 +39,16 @@ final class AkkaStash {
         }
         String state = state(behavior);
         return state.contains("$Persisting") || state.endsWith("$StoringSnapshot");
+    }
+
+    /** Returns whether a message is one of Akka's persistence, which its stash does not take. */
+    static boolean isOwn(Object message) {
+        return message.getClass().getName().startsWith("akka.persistence.");
+    }
+
+    static boolean isFailedWrite(Object message) {
+        return isOwn(message)
+                && FAILED_WRITE.matcher(message.getClass().getName()).find();
     }
 
     private static String state(Behavior<?> behavior) {

@@ -18,6 +18,7 @@ import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,11 +46,19 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     private static final long TURN_NANOS = 200_000;
 
+    /** The first of the messages that are held may have its turn. */
+    private enum Resume {
+        INSTANCE
+    }
+
     private final SlotRun run;
     private final Entity<EntityMessage, ActorRef<Object>> entity;
 
-    /** The next message, while Akka would only stash it. */
-    private @Nullable Delivery<EntityMessage> held;
+    /** The messages that have come while Akka would only have stashed them; null for none. */
+    private @Nullable ArrayDeque<Object> held;
+
+    /** Whether {@link Resume} is in the mailbox. */
+    private boolean resumes;
 
     /** Whether a persistent actor writes for the last message, which ends with that write. */
     private boolean writes;
@@ -119,7 +128,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     @Override
     public @Nullable OpenAsks asks() {
         if (asks == null && run.region.type().settings().stopMessage() == null) {
-            asks = new OpenAsks();
+            asks = new OpenAsks(isAsking -> run.region.asks(entity, isAsking));
         }
         return asks;
     }
@@ -138,7 +147,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     }
 
     @Override
-    @SuppressWarnings("unchecked") // only the region sends deliveries
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         run.busy().enter();
@@ -146,10 +154,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         try {
             if (!isValid()) {
                 return expired();
-            } else if (message instanceof Delivery<?> delivery) {
-                boolean waits = AkkaStash.wouldTake(context.asScala().currentBehavior());
-                held = waits ? (Delivery<EntityMessage>) delivery : null;
-                return waits ? Behaviors.same() : handle(context, (Delivery<EntityMessage>) delivery, target);
             } else if (message instanceof StopSignal.Deadline) {
                 run.region.reports().unfinished(context.asJava().getSelf());
                 return Behaviors.stopped();
@@ -157,14 +161,70 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                 Objects.requireNonNull(asks).overdue();
                 return Behaviors.same();
             }
-            offerAgain(context);
-            Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
-            return afterWrite(context, Behavior.start(target.apply(context, own), context));
+            Object due = due(message, context.asScala().currentBehavior());
+            return resume(context, due == null ? Behaviors.same() : receive(context, due, target));
         } catch (Throwable e) {
             return failed(e);
         } finally {
             run.end();
         }
+    }
+
+    /** Returns the message whose turn it is; null if all have to wait. */
+    private @Nullable Object due(Object message, Behavior<Object> current) {
+        ArrayDeque<Object> waiting = held;
+        if (message == Resume.INSTANCE) {
+            Object first = waiting == null || AkkaStash.wouldTake(current) ? null : waiting.poll();
+            held = waiting == null || waiting.isEmpty() ? null : waiting;
+            resumes = false;
+            return first;
+        } else if ((waiting == null && !AkkaStash.wouldTake(current)) || AkkaStash.isOwn(message)) {
+            return message;
+        }
+        held = waiting == null ? new ArrayDeque<>(2) : waiting;
+        held.add(message);
+        return null;
+    }
+
+    /** What the actor has handled may have ended its write or its backoff. */
+    private Behavior<Object> resume(TypedActorContext<Object> context, Behavior<Object> next) {
+        if (held == null || !Behavior.isAlive(next)) {
+            return next;
+        }
+        Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
+        if (AkkaStash.isInBackoff(now) && held.contains(StopSignal.STOP)) {
+            // Its messages have waited in the region, and go to the next life.
+            return Behaviors.stopped();
+        } else if (!resumes && !AkkaStash.wouldTake(now)) {
+            resumes = true;
+            context.asJava().getSelf().tell(Resume.INSTANCE);
+        }
+        return next;
+    }
+
+    @SuppressWarnings("unchecked") // only the region sends deliveries
+    private Behavior<Object> receive(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        if (message instanceof Delivery<?> delivery) {
+            return handle(context, (Delivery<EntityMessage>) delivery, target);
+        } else if (message == StopSignal.STOP) {
+            WorkerSettings<?> settings = run.region.type().settings();
+            return asks != null && asks.postpones(context.asJava(), settings.stopDeadline())
+                    ? Behaviors.same()
+                    : StopSignal.give(context, settings);
+        }
+        Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
+        Behavior<Object> next = Behavior.start(target.apply(context, own), context);
+        if (writes) {
+            Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
+            boolean hasFailed = AkkaStash.isFailedWrite(own);
+            writes = !hasFailed && AkkaStash.isWriting(now);
+            if (!writes) {
+                // A supervisor has stopped the actor, restarted it, or waits to do so.
+                hasFailed |= lossOf(now) != null || AkkaStash.wouldTake(now);
+                run.region.handled(entity, hasFailed ? NOT_WRITTEN : null, false);
+            }
+        }
+        return next;
     }
 
     /**
@@ -198,8 +258,10 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             if (writes) {
                 return next;
             }
-            boolean goesOn =
-                    next == Behaviors.same() && count < TURN && run.region.nowNanos() - begunNanos < TURN_NANOS;
+            boolean goesOn = next == Behaviors.same()
+                    && held == null
+                    && count < TURN
+                    && run.region.nowNanos() - begunNanos < TURN_NANOS;
             delivery = run.region.handled(entity, lossOf(next), goesOn);
         }
         return next;
@@ -225,19 +287,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         run.busy().enter(signal);
         run.begin(this);
         try {
-            boolean stops = signal == StopSignal.SIGNAL;
-            if ((stops || signal instanceof Terminated) && !isValid()) {
+            if (signal instanceof Terminated && !isValid()) {
                 return expired();
             }
-            if (stops) {
-                WorkerSettings<?> settings = run.region.type().settings();
-                return asks != null && asks.postpones(context.asJava(), settings.stopDeadline())
-                        ? Behaviors.same()
-                        : StopSignal.give(context, target, settings);
-            } else if (!(signal instanceof PostStop)) {
-                offerAgain(context);
-            }
-            return Behavior.start(target.apply(context, signal), context);
+            Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
+            return signal instanceof PostStop ? next : resume(context, next);
         } catch (Throwable e) {
             return failed(e);
         } finally {
@@ -250,28 +304,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         return next instanceof FailedBehavior failed
                 ? Loss.unknown(Reason.MACHINE, Packing.describe(failed.cause()))
                 : null;
-    }
-
-    /** Ends the message for which the actor has written, if that is over. */
-    private Behavior<Object> afterWrite(TypedActorContext<Object> context, Behavior<Object> next) {
-        if (writes) {
-            Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
-            writes = AkkaStash.isWriting(now);
-            if (!writes) {
-                // A supervisor has stopped the actor, restarted it, or waits to do so.
-                boolean hasFailed = lossOf(now) != null || AkkaStash.wouldTake(now);
-                run.region.handled(entity, hasFailed ? NOT_WRITTEN : null, false);
-            }
-        }
-        return next;
-    }
-
-    /** What the actor handles now may end its write or its backoff. */
-    private void offerAgain(TypedActorContext<Object> context) {
-        if (held != null) {
-            context.asJava().getSelf().tell(held);
-            held = null;
-        }
     }
 
     private Behavior<Object> expired() {

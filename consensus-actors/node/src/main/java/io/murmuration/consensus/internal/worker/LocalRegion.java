@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.worker;
 
 import akka.actor.ActorPath;
+import akka.actor.InternalActorRef;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
@@ -95,7 +96,7 @@ final class LocalRegion<M> {
         this.slots = slots;
         resolver = ActorRefResolver.get(node.system());
         reports = new WorkerReports(type, OwnDispatcher.callbacks(node.system()));
-        runs = new WorkerRuns(reports::stats);
+        runs = new WorkerRuns(reports::stats, this::haveEnded);
         name = Places.newName(node.system(), type);
         self = Places.register(node.system(), name, this::onMessage);
         place = resolver.toSerializationFormat(self);
@@ -246,6 +247,18 @@ final class LocalRegion<M> {
 
     synchronized void passivate(Entity<EntityMessage, ActorRef<Object>> entity) {
         region.passivate(entity, node.nowNanos());
+    }
+
+    synchronized void asks(Entity<EntityMessage, ActorRef<Object>> entity, boolean isAsking) {
+        region.asks(entity, isAsking, node.nowNanos());
+    }
+
+    /** Asks Akka, since the host reports no more ends once the actor system stops. */
+    private synchronized boolean haveEnded() {
+        return running.keySet().stream()
+                .flatMap(slot -> region.lives(slot).stream())
+                .map(Entity::actor)
+                .allMatch(actor -> actor == null || ((InternalActorRef) Adapter.toClassic(actor)).isTerminated());
     }
 
     synchronized void expired(SlotRun run) {
@@ -464,7 +477,7 @@ final class LocalRegion<M> {
         @Override
         public void stop(ActorRef<Object> actor) {
             M stopMessage = type.settings().stopMessage();
-            actor.tell(stopMessage == null ? StopSignal.SIGNAL : new StopSignal.Message(stopMessage));
+            actor.tell(stopMessage == null ? StopSignal.STOP : new StopSignal.Message(stopMessage));
         }
 
         @Override

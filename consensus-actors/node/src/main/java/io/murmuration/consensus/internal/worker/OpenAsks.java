@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ final class OpenAsks {
     private static final Failure MUST_STOP = new Failure(
             Loss.unknown(Reason.UNAVAILABLE, "it has not replied before the actor that asked it had to stop"));
 
+    private final Consumer<Boolean> asking;
     private final Set<EntityAsk<?>> open = new LinkedHashSet<>();
 
     /** Whether an answer may be in the mailbox, behind the signal. */
@@ -34,16 +36,25 @@ final class OpenAsks {
     /** The actor, while its signal waits here. */
     private @Nullable ActorRef<Object> waiting;
 
+    /** @param asking hears when the first ask begins, and when the last one has ended */
+    OpenAsks(Consumer<Boolean> asking) {
+        this.asking = asking;
+    }
+
     synchronized void begun(EntityAsk<?> ask) {
-        open.add(ask);
+        if (open.add(ask) && open.size() == 1) {
+            asking.accept(true);
+        }
         hasAsked = !isOverdue;
     }
 
     /** The callbacks of an ask have run. */
     synchronized void ended(EntityAsk<?> ask) {
-        open.remove(ask);
+        if (open.remove(ask) && open.isEmpty()) {
+            asking.accept(false);
+        }
         if (open.isEmpty() && waiting != null) {
-            waiting.tell(StopSignal.SIGNAL);
+            waiting.tell(StopSignal.STOP);
             waiting = null;
         }
     }
@@ -57,7 +68,7 @@ final class OpenAsks {
             waiting = context.getSelf();
         } else if (hasAsked) {
             hasAsked = false;
-            context.getSelf().tell(StopSignal.SIGNAL);
+            context.getSelf().tell(StopSignal.STOP);
         } else {
             return false;
         }
@@ -80,7 +91,7 @@ final class OpenAsks {
         }
         late.forEach(ask -> ask.completeHere(MUST_STOP));
         if (actor != null) {
-            actor.tell(StopSignal.SIGNAL);
+            actor.tell(StopSignal.STOP);
         }
     }
 }

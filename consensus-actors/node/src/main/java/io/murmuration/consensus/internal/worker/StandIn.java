@@ -13,7 +13,6 @@ import io.murmuration.consensus.internal.lock.ElectionWatch;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.lock.LockMessages;
-import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.worker.WorkerLocation;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the places of one worker, or one type of entities, whose actors outlive their node. It is a
  * candidate that runs nothing, and leads next in each election that the node still leads. Its lease
- * ends when the threads of the actors have returned, or when an admin revokes it. Thread-safe.
+ * ends when the actors have stopped, or when an admin revokes it. Thread-safe.
  */
 final class StandIn {
 
@@ -42,7 +40,7 @@ final class StandIn {
      * @param session under which the node leads
      * @param ttl of the lease
      */
-    record Plan(GroupClient store, Session session, Duration ttl, Future<?> systemEnded) {}
+    record Plan(GroupClient store, Session session, Duration ttl) {}
 
     private enum Phase {
         ENTERING,
@@ -66,8 +64,6 @@ final class StandIn {
     private long lease;
     private boolean entering;
     private boolean renewing;
-    private boolean wasBusy;
-    private boolean wasIdle;
     private long confirmedNanos;
     private long reportNanos;
     private String problem = "none";
@@ -99,8 +95,7 @@ final class StandIn {
         if (phase == Phase.LEAVING || phase == Phase.OVER) {
             return;
         }
-        List<Thread> threads = runs.busy().threads();
-        if (haveEnded(threads) && !entering) {
+        if (!entering && runs.haveEnded()) {
             leave();
             return;
         }
@@ -115,22 +110,8 @@ final class StandIn {
         }
         if (now - reportNanos >= 0) {
             reportNanos = now + REPORT_NANOS;
-            report(threads);
+            report(runs.busy().threads());
         }
-    }
-
-    /**
-     * An actor begins no message after the session is lost. But its {@code PostStop} follows its
-     * last message, so the threads must be idle at two looks. If none was ever busy, the actor may
-     * wait for a child that is not guarded, whose thread nobody knows: that keeps the actor system
-     * from ending.
-     */
-    private boolean haveEnded(List<Thread> threads) {
-        boolean idle = threads.isEmpty() && plan.session().state() == SessionState.LOST;
-        boolean quiet = idle && wasIdle;
-        wasIdle = idle;
-        wasBusy |= !threads.isEmpty();
-        return plan.systemEnded().isDone() || (threads.isEmpty() && runs.awaited() == 0) || (quiet && wasBusy);
     }
 
     private CompletionStage<Long> granted() {

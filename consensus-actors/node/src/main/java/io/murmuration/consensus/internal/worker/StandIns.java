@@ -46,18 +46,13 @@ final class StandIns {
     private CompletableFuture<?> renewal = CompletableFuture.completedFuture(null);
     private boolean ending;
 
-    private StandIns(
-            GroupClient ofNode,
-            Session session,
-            @Nullable DetachedClient detached,
-            List<WorkerRuns> stuck,
-            CompletionStage<?> systemEnded) {
+    private StandIns(GroupClient ofNode, Session session, @Nullable DetachedClient detached, List<WorkerRuns> stuck) {
         this.session = session;
         this.detached = detached;
         Duration least = detached == null || detached.needsPort() ? TIME : LEAST_TTL;
         Duration ttl = detached == null ? least : Collections.max(List.of(least, session.ttl()));
         store = detached == null ? ofNode : detached.requests(ttl, ofNode);
-        StandIn.Plan plan = new StandIn.Plan(store, session, ttl, systemEnded.toCompletableFuture());
+        StandIn.Plan plan = new StandIn.Plan(store, session, ttl);
         standIns = stuck.stream().map(runs -> new StandIn(plan, runs)).toList();
     }
 
@@ -66,14 +61,12 @@ final class StandIns {
      *
      * @return completed when the stand-ins have taken over. The node need not wait for that
      */
-    static CompletionStage<Void> begin(
-            LeaderElector.Context context, List<WorkerRuns> stuck, CompletionStage<?> systemEnded) {
+    static CompletionStage<Void> begin(LeaderElector.Context context, List<WorkerRuns> stuck) {
         GroupClient store = context.store();
         CompletionStage<Void> begun = context.sessions().get().thenCompose(session -> {
             CompletableFuture<Optional<DetachedClient>> client = new ClientFuture<>();
             store.client().accept(new ClientActor.Detach(store.group(), session.id(), client));
-            return client.thenCompose(
-                    detached -> new StandIns(store, session, detached.orElse(null), stuck, systemEnded).start());
+            return client.thenCompose(detached -> new StandIns(store, session, detached.orElse(null), stuck).start());
         });
         return begun.exceptionally(failure -> {
             LOG.error(

@@ -1,9 +1,9 @@
 package io.murmuration.consensus.internal.worker;
 
 import akka.actor.typed.Behavior;
-import akka.actor.typed.BehaviorInterceptor.SignalTarget;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.PoisonPill$;
 import akka.actor.typed.javadsl.Behaviors;
 
@@ -14,7 +14,12 @@ import akka.actor.typed.javadsl.Behaviors;
 final class StopSignal {
 
     /** An internal class of Akka. {@code StopSignalTest} holds what it does. */
-    static final Signal SIGNAL = PoisonPill$.MODULE$;
+    private static final Signal SIGNAL = PoisonPill$.MODULE$;
+
+    /** Has the guard give the signal. It is a message, and so keeps its place among others. */
+    static final Object STOP = new Stop();
+
+    private record Stop() {}
 
     /** Wraps a stop message, which need not pass Akka's check of serializers. */
     record Message(Object message) {}
@@ -27,20 +32,17 @@ final class StopSignal {
 
     private StopSignal() {}
 
-    /** Gives the signal to an actor, and returns how that goes on. */
-    static Behavior<Object> give(
-            TypedActorContext<Object> context, SignalTarget<Object> target, WorkerSettings<?> settings) {
-        Behavior<Object> current = context.asScala().currentBehavior();
-        if (AkkaStash.isInBackoff(current)) {
-            // Its messages have waited in the region, and go to the next life.
-            return Behaviors.stopped();
-        }
-        Behavior<Object> next = Behavior.start(target.apply(context, SIGNAL), context);
+    /** Gives the signal to the actor below its guard, and returns how that goes on. */
+    static Behavior<Object> give(TypedActorContext<Object> context, WorkerSettings<?> settings) {
+        Behavior<Object> actor = ((InterceptorImpl<?, ?>) context.asScala().currentBehavior())
+                .nestedBehavior()
+                .unsafeCast();
+        Behavior<Object> next = Behavior.start(Behavior.interpretSignal(actor, context, SIGNAL), context);
         if (Behavior.isUnhandled(next)) {
             return Behaviors.stopped();
-        } else if (!Behavior.isAlive(next) || AkkaStash.isPersistent(current)) {
+        } else if (!Behavior.isAlive(next) || AkkaStash.isPersistent(actor)) {
             return next;
-        } else if (!Behavior.isUnhandled(target.apply(context, new Unknown()))) {
+        } else if (!Behavior.isUnhandled(Behavior.interpretSignal(actor, context, new Unknown()))) {
             return Behaviors.stopped();
         }
         context.asJava().scheduleOnce(settings.stopDeadline(), context.asJava().getSelf(), new Deadline());

@@ -2,17 +2,20 @@ package io.murmuration.consensus.internal.worker;
 
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.EntityStats;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Counts the runs of one worker on this node. Thread-safe. */
 final class WorkerRuns {
 
     private final Supplier<EntityStats> messages;
+    private final BooleanSupplier haveEnded;
     private final BusyThreads busy = new BusyThreads();
     private int running;
     private long restarts;
 
-    WorkerRuns(Supplier<EntityStats> messages) {
+    WorkerRuns(Supplier<EntityStats> messages, BooleanSupplier haveEnded) {
+        this.haveEnded = haveEnded;
         this.messages = messages;
     }
 
@@ -28,6 +31,11 @@ final class WorkerRuns {
 
     BusyThreads busy() {
         return busy;
+    }
+
+    /** Returns whether all actors have stopped, with their children, or stop this node themselves. */
+    boolean haveEnded() {
+        return haveEnded.getAsBoolean() || (awaited() == 0 && busy.threads().isEmpty());
     }
 
     /** Returns for how many runs a node that stops has to wait. */

@@ -345,7 +345,7 @@ public final class Workers {
         if (stuck.isEmpty() || !stopping) {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
-        CompletionStage<Void> begun = StandIns.begin(electionContext, stuck, system.getWhenTerminated());
+        CompletionStage<Void> begun = StandIns.begin(electionContext, stuck);
         // With a slow store they go on without this node.
         return within(STANDING_IN, begun.toCompletableFuture().copy()).handle((done, late) -> Done.getInstance());
     }
