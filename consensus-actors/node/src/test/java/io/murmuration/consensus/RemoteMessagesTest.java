@@ -213,16 +213,14 @@ class RemoteMessagesTest {
         THREADS.clear();
     }
 
-    /** A queue that stands still for a second lets later ones overtake, so no order is asserted. */
     @Test
-    void aBurstOfRepliesToAnOrdinaryActorArrivesWhole() {
+    void aBurstOfRepliesToAnOrdinaryActorArrivesWholeAndInOrder() {
         TestProbe<Object> report = sender.kit.createTestProbe();
 
         worker.tell(new Burst(10_000, report.getRef()));
 
         assertThat(report.receiveSeveralMessages(10_000, PATIENCE).stream()
                         .map(row -> ((Row) row).number())
-                        .sorted()
                         .toList())
                 .isEqualTo(IntStream.range(0, 10_000).boxed().toList());
     }

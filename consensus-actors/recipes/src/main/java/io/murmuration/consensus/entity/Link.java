@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * One end of a link between two regions. The other end gets each item once and in order, over a
@@ -48,6 +47,9 @@ public final class Link<I> {
     /** So many frames may be on their way. Akka's queue for a node has room for far more. */
     static final int WINDOW = 32;
 
+    private static final int CONGESTED = 8;
+    private static final int FULL = 128;
+
     /** An end that has left a question unanswered for so many ticks gets no more messages. */
     private static final int SILENT_TICKS = 3;
 
@@ -57,6 +59,7 @@ public final class Link<I> {
     private static final class Batch<I> {
         final List<I> items = new ArrayList<>();
         long bytes;
+        long ownBytes;
         long number;
         long serial;
     }
@@ -66,6 +69,7 @@ public final class Link<I> {
     private final Consumer<Frame<I>> network;
     private final ArrayDeque<Batch<I>> unsent = new ArrayDeque<>();
     private final ArrayDeque<Batch<I>> unacknowledged = new ArrayDeque<>();
+    private long unsentOwnBytes;
     private long other;
 
     private long serial;
@@ -98,6 +102,13 @@ public final class Link<I> {
         this.network = network;
     }
 
+    /** Adds an item that has asked for {@link #hasRoom}. */
+    void addOwn(I item, int bytes) {
+        add(item, bytes);
+        unsent.getLast().ownBytes += bytes;
+        unsentOwnBytes += bytes;
+    }
+
     /** Adds an item. A frame that is full leaves at once, the last one with {@link #flush}. */
     public void add(I item, int bytes) {
         Batch<I> last = unsent.peekLast();
@@ -121,6 +132,7 @@ public final class Link<I> {
     private void sendBatches() {
         while (other != 0 && !unsent.isEmpty() && unacknowledged.size() < WINDOW) {
             Batch<I> batch = unsent.remove();
+            unsentOwnBytes -= batch.ownBytes;
             batch.number = ++numbered;
             unacknowledged.add(batch);
             batch.serial = send(batch.number, batch.items);
@@ -232,17 +244,28 @@ public final class Link<I> {
         return echoed > doubted && silentTicks < SILENT_TICKS && idleTicks < IDLE_TICKS;
     }
 
+    /** Returns whether it takes a message. Answers to the other end leave a share for those. */
     boolean hasRoom() {
-        return unacknowledged.size() + unsent.size() <= WINDOW;
+        return unacknowledged.size() + unsent.size() <= WINDOW || unsentOwnBytes < frameBytes;
+    }
+
+    /** Returns whether so many frames wait that the other end should get no more answers for now. */
+    boolean isCongested() {
+        return unsent.size() > CONGESTED;
+    }
+
+    /** Returns whether it takes no more replies. */
+    boolean isFull() {
+        return unsent.size() > FULL;
+    }
+
+    /** Returns whether an echo has come since the last tick. */
+    boolean hasJustAnswered() {
+        return echoed > 0 && idleTicks == 0;
     }
 
     boolean hasUnsent() {
         return !unsent.isEmpty();
-    }
-
-    /** Returns whether an item of some kind is not acknowledged. */
-    boolean hasOutstanding(Predicate<I> kind) {
-        return outstanding().stream().anyMatch(kind);
     }
 
     /** Returns for how many ticks a question has been unanswered. */

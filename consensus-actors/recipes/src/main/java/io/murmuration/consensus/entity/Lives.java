@@ -3,6 +3,7 @@ package io.murmuration.consensus.entity;
 import io.murmuration.consensus.api.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -76,6 +77,9 @@ final class Lives<C, A> {
 
     /** Those that were told to stop and not halted yet, in the order of their deadlines. */
     private final Set<Entity<C, A>> stopping = new LinkedHashSet<>();
+
+    /** The lives whose next message waits until the link of its sender has room for the reply. */
+    private final Map<Peer<C>, Set<Entity<C, A>>> congested = new LinkedHashMap<>();
 
     /** The number of messages of other nodes that are not settled. */
     private int unsettled;
@@ -335,6 +339,11 @@ final class Lives<C, A> {
         ArrayDeque<Delivery<C>> backlog = entity.backlog;
         if (entity.stopping || backlog == null || backlog.peek() != delivery) {
             return false;
+        } else if (delivery.from.isCongested()) {
+            congested
+                    .computeIfAbsent(delivery.from, peer -> new LinkedHashSet<>())
+                    .add(entity);
+            return false;
         }
         entity.current = backlog.remove();
         entity.backlog = backlog.isEmpty() ? null : backlog;
@@ -345,6 +354,22 @@ final class Lives<C, A> {
         return true;
     }
 
+    /** Lets some of the lives go on whose messages wait for the link of their sender. */
+    void decongest(Peer<C> from, int most) {
+        Set<Entity<C, A>> waiting = congested.isEmpty() ? null : congested.get(from);
+        if (waiting == null || from.isCongested()) {
+            return;
+        }
+        Iterator<Entity<C, A>> each = waiting.iterator();
+        for (int count = 0; count < most && each.hasNext(); count++) {
+            deliverNext(each.next());
+            each.remove();
+        }
+        if (waiting.isEmpty()) {
+            congested.remove(from);
+        }
+    }
+
     void handled(Entity<C, A> entity, @Nullable Loss loss) {
         Delivery<C> delivery = entity.current;
         if (delivery == null) {
@@ -353,6 +378,7 @@ final class Lives<C, A> {
         entity.current = null;
         settle(delivery, loss);
         delivery.forgetContent();
+        decongest(delivery.from, 2);
         if (entity.passivates || (entity.backlog == null && slots.get(entity.slot()).phase != Phase.RUNNING)) {
             stop(entity);
         } else if (entity.backlog != null) {
@@ -454,6 +480,7 @@ final class Lives<C, A> {
     }
 
     void tick() {
+        List.copyOf(congested.keySet()).forEach(peer -> decongest(peer, Integer.MAX_VALUE));
         while (idle.newer != idle && nowNanos - idle.newer.sinceNanos >= settings.idleNanos()) {
             stop(idle.newer);
         }

@@ -7,6 +7,8 @@ import java.util.Map;
 /** What a region keeps about another one, for as long as their link lasts. */
 final class Peer<C> {
 
+    private static final int CONGESTED_TICKS = 10;
+
     final String place;
     final Link<Item<C>> link;
 
@@ -32,6 +34,11 @@ final class Peer<C> {
     Peer(String place, Link<Item<C>> link) {
         this.place = place;
         this.link = link;
+    }
+
+    /** Returns whether its messages wait, since their replies would pile up. A silent one may be dead. */
+    boolean isCongested() {
+        return link.isCongested() && !isForgotten && !isSuspected && link.silentTicks() < CONGESTED_TICKS;
     }
 
     boolean takesMessages() {

@@ -69,7 +69,11 @@ final class Peers<C> {
         if (peer == self) {
             toSelf.add(item);
         } else if (!peer.isForgotten) {
-            peer.link.add(item, ITEM_BYTES + bytes);
+            if (item instanceof Item.Send) {
+                peer.link.addOwn(item, ITEM_BYTES + bytes);
+            } else {
+                peer.link.add(item, ITEM_BYTES + bytes);
+            }
             unflushed.add(peer);
             collected++;
         }

@@ -67,6 +67,14 @@ public final class Region<C, A> implements LinkReports.Links {
         /** Says whether membership suspects the node of a place, or knows that it is gone. */
         boolean isSuspected(String place);
 
+        /**
+         * Says whether the node of a place has just answered any region of this node. The regions
+         * share a connection, so the frames of one may be waiting behind those of others.
+         */
+        default boolean isBusyWithOthers(String place) {
+            return false;
+        }
+
         /** Returns {@link Urgency#of} a message; {@code NONE} for one of another node. */
         Urgency urgency(C content);
 
@@ -212,6 +220,7 @@ public final class Region<C, A> implements LinkReports.Links {
                 peers.touch(peer);
             }
             outbox.wake(peer);
+            lives.decongest(peer, BUSY);
         }
         proceed(now);
     }
@@ -315,7 +324,7 @@ public final class Region<C, A> implements LinkReports.Links {
         lives.spawned(entity, actor);
     }
 
-    /** An actor is about to begin a message. Returns false if that is no longer meant for it. */
+    /** An actor is about to begin a message. Returns false if that is no longer meant for it, or comes again later. */
     public boolean take(Entity<C, A> entity, Delivery<C> message) {
         return lives.take(entity, message);
     }
@@ -334,13 +343,14 @@ public final class Region<C, A> implements LinkReports.Links {
 
     /**
      * Sends the reply to a message of another node, which thereby counts as handled. Returns false
-     * if their link is gone or stale.
+     * if their link is gone, stale or full.
      *
      * @param bytes that the content and the asker take in a frame
      */
     public boolean reply(Delivery<C> message, String asker, C content, int bytes, long now) {
         // The other end may be about to forget a link that has been idle for long.
-        if (isClosed || message.from.isForgotten || message.from.link.unheardTicks() >= FORGET_TICKS / 2) {
+        Link<Item<C>> link = message.from.link;
+        if (isClosed || message.from.isForgotten || link.unheardTicks() >= FORGET_TICKS / 2 || link.isFull()) {
             return false;
         }
         lives.settle(message, null);
@@ -441,11 +451,20 @@ public final class Region<C, A> implements LinkReports.Links {
     @Override
     public List<String> silentFor(int ticks) {
         return needed.stream()
+                .filter(place -> !effects.isBusyWithOthers(place))
                 .filter(place -> {
                     Peer<C> peer = peers.known(place);
                     // The first contact of two processes is slow on a busy machine.
                     return peer != null && peer.link.silentTicks() >= (peer.link.hasAnswered() ? ticks : 2 * ticks);
                 })
+                .toList();
+    }
+
+    /** Returns the places that have answered since the last tick. */
+    public List<String> justAnswered() {
+        return peers.others().stream()
+                .filter(peer -> peer.link.hasJustAnswered())
+                .map(peer -> peer.place)
                 .toList();
     }
 
@@ -465,16 +484,19 @@ public final class Region<C, A> implements LinkReports.Links {
 
     /**
      * Returns how many messages that were sent before {@link #drain} have not ended, and how many
-     * peers have yet to acknowledge something. Asks these peers for that.
+     * other items peers have yet to acknowledge. Asks these peers for that.
      */
     public int undrained() {
         int count = outbox.undrained();
         for (Peer<C> peer : peers.others()) {
             int patience = peer.isSuspected ? 1 : DRAIN_TICKS;
-            if (peer.link.hasOutstanding(item -> !(item instanceof Item.Send)) && peer.link.silentTicks() < patience) {
+            int owed = (int) peer.link.outstanding().stream()
+                    .filter(item -> !(item instanceof Item.Send))
+                    .count();
+            if (owed > 0 && peer.link.silentTicks() < patience) {
                 peer.link.probe();
                 peer.link.flush();
-                count++;
+                count += owed;
             }
         }
         return count;

@@ -48,9 +48,8 @@ public final class WaitingReplies<N, R> {
      *
      * @param offer returns whether the queue has taken the reply
      * @param lost gets the replies that are given up
-     * @param emptied gets the nodes whose queues have taken all
      */
-    public void round(Predicate<R> offer, Consumer<R> lost, Consumer<N> emptied) {
+    public void round(Predicate<R> offer, Consumer<R> lost) {
         for (Iterator<Map.Entry<N, Backlog>> all = backlogs.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<N, Backlog> next = all.next();
             Backlog backlog = next.getValue();
@@ -61,7 +60,6 @@ public final class WaitingReplies<N, R> {
                 size--;
             }
             if (backlog.replies.isEmpty()) {
-                emptied.accept(next.getKey());
                 all.remove();
             } else if (backlog.fruitlessRounds > PATIENCE_ROUNDS) {
                 size -= backlog.replies.size();

@@ -35,11 +35,11 @@ class LinkTest {
 
     @Test
     void itemsShareAFrameUpToItsSizeAndALargeOneTravelsAlone() {
-        sender.add(1, 50);
-        sender.add(2, 50);
-        sender.add(3, 1);
-        sender.add(4, 5 * FRAME_BYTES);
-        sender.add(5, 1);
+        sender.addOwn(1, 50);
+        sender.addOwn(2, 50);
+        sender.addOwn(3, 1);
+        sender.addOwn(4, 5 * FRAME_BYTES);
+        sender.addOwn(5, 1);
         sender.flush();
 
         assertThat(there).map(Frame::items).containsExactly(List.of(1, 2), List.of(3), List.of(4), List.of(5));
@@ -48,7 +48,7 @@ class LinkTest {
     @Test
     void framesBeyondTheWindowWaitForAnAcknowledgement() {
         for (int item = 0; item < Link.WINDOW + 3; item++) {
-            sender.add(item, FRAME_BYTES);
+            sender.addOwn(item, FRAME_BYTES);
         }
         sender.flush();
         assertThat(there).hasSize(Link.WINDOW);
@@ -62,7 +62,7 @@ class LinkTest {
 
     @Test
     void silenceRepeatsNoItemButAnEchoWithoutAnAcknowledgementDoes() {
-        sender.add(1, 1);
+        sender.addOwn(1, 1);
         sender.flush();
         there.clear();
         for (int tick = 0; tick < 10; tick++) {

@@ -38,6 +38,7 @@ class RegionTest {
         final List<String> told = new ArrayList<>();
         boolean isMute;
         boolean isAskerOverdue;
+        int replyBytes;
 
         Node(String place, Region.Settings settings) {
             this.place = place;
@@ -76,6 +77,9 @@ class RegionTest {
                 for (Entity<String, Entity<String, ?>> life : region.lives(0)) {
                     if (life == actor && region.take(life, message)) {
                         handled.add(message.content());
+                        if (replyBytes > 0) {
+                            region.reply(message, "asker", "reply", replyBytes, 0);
+                        }
                         region.handled(life, null, 0);
                     }
                 }
@@ -166,6 +170,47 @@ class RegionTest {
             other.region.located(0, token, holder.place, 0);
         }
         settle();
+    }
+
+    /** Each reply fills a frame, and the asker acknowledges none for now. */
+    private void congest(Node holder, Node asker) {
+        run(holder, 1, asker);
+        holder.replyBytes = 1_000;
+        for (int id = 0; id < 200; id++) {
+            asker.send("id " + id, "question");
+        }
+        asker.isMute = true;
+        holder.work();
+    }
+
+    @Test
+    void questionsWaitWhileTheirRepliesPileUp() {
+        Node holder = new Node("a", settings(false, 1_000, 0));
+        Node asker = new Node("b", settings(false, 1_000, 0));
+
+        congest(holder, asker);
+        assertThat(handled).hasSizeBetween(1, Link.WINDOW);
+        holder.region.drain(0);
+        assertThat(holder.region.undrained()).isGreaterThan(Link.WINDOW);
+
+        asker.isMute = false;
+        holder.tick(1);
+        holder.work();
+        holder.tick(1);
+        assertThat(asker.told).filteredOn("reply"::equals).hasSize(200);
+    }
+
+    @Test
+    void aLinkThatIsFullOfRepliesStillTakesAMessage() {
+        Link<String> link = new Link<>(1, 100, frame -> {});
+        for (int reply = 0; reply < 2 * Link.WINDOW; reply++) {
+            link.add("reply", 100);
+        }
+        assertThat(link.hasRoom()).isTrue();
+
+        link.addOwn("message", 100);
+
+        assertThat(link.hasRoom()).isFalse();
     }
 
     @Test

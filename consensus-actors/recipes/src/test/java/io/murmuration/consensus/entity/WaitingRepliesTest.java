@@ -14,7 +14,6 @@ class WaitingRepliesTest {
     private final WaitingReplies<String, Integer> waiting = new WaitingReplies<>(CAPACITY);
     private final List<Integer> arrived = new ArrayList<>();
     private final List<Integer> lost = new ArrayList<>();
-    private final List<String> emptied = new ArrayList<>();
     private final List<Integer> all = IntStream.range(0, CAPACITY).boxed().toList();
 
     /** Returns how many rounds it took, with a queue that takes so many replies in each. */
@@ -24,7 +23,7 @@ class WaitingRepliesTest {
         int rounds = 0;
         while (!waiting.isEmpty() && ++rounds < 100_000) {
             int most = arrived.size() + room;
-            waiting.round(reply -> arrived.size() < most && arrived.add(reply), lost::add, emptied::add);
+            waiting.round(reply -> arrived.size() < most && arrived.add(reply), lost::add);
         }
         return rounds;
     }
@@ -35,7 +34,6 @@ class WaitingRepliesTest {
 
         assertThat(arrived).isEqualTo(all);
         assertThat(lost).isEmpty();
-        assertThat(emptied).containsExactly("far");
     }
 
     @Test

@@ -408,6 +408,7 @@ final class LocalRegion<M> {
      * @param patienceTicks after which a host or a link has failed
      */
     synchronized List<String> tick(LinkReports links, int patienceTicks) {
+        region.justAnswered().forEach(node::answered);
         links.tick(region);
         region.tick(node.nowNanos());
         serializing.tick();
@@ -545,6 +546,11 @@ final class LocalRegion<M> {
         @Override
         public boolean isSuspected(String at) {
             return node.members().isSuspected(at);
+        }
+
+        @Override
+        public boolean isBusyWithOthers(String at) {
+            return node.hasJustAnswered(at);
         }
 
         @Override

@@ -34,6 +34,8 @@ final class Places {
     static final String TEMP = "/temp/";
     private static final Pattern VALUE = Pattern.compile("(.*" + TEMP + "murmuration-[a-z]+-x[0-9a-f]+)(-\\d+)?");
 
+    private static final String UNTRUSTED = "akka.remote.artery.untrusted-mode";
+
     private Places() {}
 
     static String newName(ActorSystem<?> system, WorkerType<?> type) {
@@ -83,11 +85,12 @@ final class Places {
     /**
      * Returns the reference for the place of another node. It uses Artery's control stream, where no
      * message of the application is before a frame. In the ordinary stream, a backlog of those would
-     * look like a link that has failed. The window of a link bounds what it adds to that stream.
+     * look like a link that has failed. But frames would delay the heartbeats of Akka's own cluster
+     * there, which a node can join unless it runs in untrusted mode.
      */
     static ActorRef<Object> resolve(ActorSystem<?> system, String place) {
         InternalActorRef ref = (InternalActorRef) provider(system).resolveActorRef(place);
-        if (ref instanceof RemoteActorRef remote) {
+        if (ref instanceof RemoteActorRef remote && system.settings().config().getBoolean(UNTRUSTED)) {
             remote.cachedSendQueueIndex_$eq(Association.ControlQueueIndex());
         }
         return Adapter.toTyped(ref);

@@ -21,15 +21,21 @@ import org.jspecify.annotations.Nullable;
  * when Akka's queue for their node is full. Akka reports that on the thread of the sender, before
  * {@code tell} returns.
  *
- * <p>While the queue moves, the sender waits for room, which keeps the order of its messages. If it
- * stands still, the messages wait here and the sender goes on. Thread-safe.
+ * <p>The sender waits for room, since its next message would overtake one that waited anywhere else.
+ * Once the queue has stood still for 10 s, messages are dropped at once. Only those of the old
+ * protocol, whose senders must not wait, are kept here. Thread-safe.
  */
 final class RemotingQueue {
 
     private static final long PAUSE_NANOS = 1_000_000;
 
-    /** A queue without room after so many pauses stands still. */
-    private static final int PAUSES = 1_000;
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** A queue that has refused nothing for so long has moved, unless its node is suspected. */
+    private static final long MOVED_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** When a queue has first and last refused a message, since it took one. */
+    private record Stall(long firstNanos, long lastNanos) {}
 
     private static final Duration ROUND = Duration.ofMillis(10);
     private static final int WAITING = 100_000;
@@ -42,7 +48,7 @@ final class RemotingQueue {
     private final ThreadLocal<@Nullable Boolean> refused = new ThreadLocal<>();
 
     private final WaitingReplies<Address, Dropped> waiting = new WaitingReplies<>(WAITING);
-    private final Map<Address, Boolean> stalled = BoundedMap.firstInFirstOut(NODES);
+    private final Map<Address, Stall> stalled = BoundedMap.firstInFirstOut(NODES);
     private final Timing timing;
     private final MemberWatch members;
     private final Packing packing;
@@ -71,24 +77,38 @@ final class RemotingQueue {
         } else if (dropped.reason().contains("overflow")) {
             if (refused.get() != null) {
                 refused.set(true);
-            } else if (isWire || !waitsForRoom(dropped, to.address())) {
+            } else if (isWire) {
                 keep(dropped);
+            } else if (!waitsForRoom(dropped, to.address())) {
+                lost(dropped);
             }
         }
     }
 
     private boolean waitsForRoom(Dropped dropped, Address node) {
-        for (int pauses = 0; pauses < PAUSES && !isStalled(node); pauses++) {
+        while (!standsStill(node) && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(PAUSE_NANOS);
             if (repeat(dropped)) {
+                moved(node);
                 return true;
             }
         }
         return false;
     }
 
-    private synchronized boolean isStalled(Address node) {
-        return stalled.containsKey(node) || members.isSuspected(node.toString());
+    /** Notes a refusal. A thread waits in real time, whatever the clock of the node is. */
+    private synchronized boolean standsStill(Address node) {
+        long now = System.nanoTime();
+        Stall before = stalled.get(node);
+        boolean isNew =
+                before == null || (now - before.lastNanos() > MOVED_NANOS && !members.isSuspected(node.toString()));
+        Stall stall = new Stall(before == null || isNew ? now : before.firstNanos(), now);
+        stalled.put(node, stall);
+        return now - stall.firstNanos() >= PATIENCE_NANOS;
+    }
+
+    private synchronized void moved(Address node) {
+        stalled.remove(node);
     }
 
     /** Returns whether the queue has taken the message. */
@@ -105,7 +125,6 @@ final class RemotingQueue {
     private void keep(Dropped dropped) {
         Address node = dropped.recipient().path().address();
         synchronized (this) {
-            stalled.put(node, true);
             if (waiting.add(node, dropped)) {
                 if (!hasRounds) {
                     hasRounds = true;
@@ -120,7 +139,7 @@ final class RemotingQueue {
     private void round() {
         List<Dropped> lost = new ArrayList<>();
         synchronized (this) {
-            waiting.round(this::repeat, lost::add, stalled::remove);
+            waiting.round(this::repeat, lost::add);
             hasRounds = !waiting.isEmpty();
             if (hasRounds) {
                 timing.after(ROUND, this::round);

@@ -7,6 +7,7 @@ import akka.actor.VirtualPathContainer;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import akka.dispatch.sysmsg.SystemMessage;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Item;
 import io.murmuration.consensus.entity.Loss;
@@ -126,17 +127,20 @@ final class Replies {
 
         @Override
         public void $bang(Object reply, akka.actor.@Nullable ActorRef sender) {
-            Packed packed;
+            Packed packed = null;
             try {
                 packed = packing.pack(reply, name);
             } catch (Packing.Refused refused) {
-                fail(this, name, refused.ofReply());
-                return;
+                // Akka may have a stream for large messages, and reports one that it drops.
+                if (refused.ofReply().reason() != Reason.TOO_LARGE) {
+                    fail(this, name, refused.ofReply());
+                    return;
+                }
             }
             if (isUsed.getAndSet(true)) {
                 // The ask has its answer, which this one could overtake.
                 provider.deadLetters().tell(reply, sender);
-            } else if (!region.reply(question, name, packed)) {
+            } else if (packed == null || !region.reply(question, name, packed)) {
                 remote().tell(reply, sender);
             }
         }

@@ -8,7 +8,9 @@ import akka.actor.typed.javadsl.Adapter;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
+import io.murmuration.security.internal.BoundedMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class WorkerNode {
 
     private static final String SERIALIZERS = "murmuration.consensus.link-dispatcher";
+    private static final long JUST_NANOS = 8_000_000_000L;
+    private static final int NODES = 10_000;
 
     private final ActorSystem<?> system;
     private final Timing timing;
@@ -28,6 +32,7 @@ final class WorkerNode {
     private final MemberWatch members;
     private final RemotingQueue remoting;
     private final List<Placement> placements = new CopyOnWriteArrayList<>();
+    private final Map<String, Long> answered = BoundedMap.firstInFirstOut(NODES);
     private final AtomicBoolean hurries = new AtomicBoolean();
 
     /** The number of slots that have used half of their time to stop. */
@@ -81,6 +86,21 @@ final class WorkerNode {
                 hurries.set(false);
                 regions().forEach(LocalRegion::hurry);
             });
+        }
+    }
+
+    /** A link to this place has proved that both directions work. */
+    void answered(String place) {
+        synchronized (answered) {
+            answered.put(Places.address(place), nowNanos());
+        }
+    }
+
+    /** Returns whether any link to the node of a place has done so within some seconds. */
+    boolean hasJustAnswered(String place) {
+        synchronized (answered) {
+            Long last = answered.get(Places.address(place));
+            return last != null && nowNanos() - last < JUST_NANOS;
         }
     }
 
