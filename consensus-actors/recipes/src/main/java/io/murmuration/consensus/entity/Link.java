@@ -249,7 +249,9 @@ public final class Link<I> {
         return unacknowledged.size() + unsent.size() <= WINDOW || unsentOwnBytes < frameBytes;
     }
 
-    /** Returns whether so many frames wait that the other end should get no more answers for now. */
+    /**
+     * Returns whether so many frames wait that the other end should get no more answers for now.
+     */
     boolean isCongested() {
         return unsent.size() > CONGESTED;
     }

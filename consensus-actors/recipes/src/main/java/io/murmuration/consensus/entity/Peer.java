@@ -36,7 +36,10 @@ final class Peer<C> {
         this.link = link;
     }
 
-    /** Returns whether its messages wait, since their replies would pile up. A silent one may be dead. */
+    /**
+     * Returns whether its messages wait, since their replies would pile up. A silent one may be
+     * dead.
+     */
     boolean isCongested() {
         return link.isCongested() && !isForgotten && !isSuspected && link.silentTicks() < CONGESTED_TICKS;
     }

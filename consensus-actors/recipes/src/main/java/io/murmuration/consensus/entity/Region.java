@@ -324,7 +324,10 @@ public final class Region<C, A> implements LinkReports.Links {
         lives.spawned(entity, actor);
     }
 
-    /** An actor is about to begin a message. Returns false if that is no longer meant for it, or comes again later. */
+    /**
+     * An actor is about to begin a message. Returns false if that is no longer meant for it, or
+     * comes again later.
+     */
     public boolean take(Entity<C, A> entity, Delivery<C> message) {
         return lives.take(entity, message);
     }

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of one group that needs nothing of its node, and so can outlast it. It has one daemon
- * thread, and connections with the keys of the node. It follows the replicas when they change. It has
- * neither sessions nor watches. Its timers run on its thread.
+ * thread, and connections with the keys of the node. It follows the replicas when they change. It
+ * has neither sessions nor watches. Its timers run on its thread.
  */
 public final class DetachedClient implements Timing, AutoCloseable {
 

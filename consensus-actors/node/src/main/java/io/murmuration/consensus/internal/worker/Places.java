@@ -83,10 +83,10 @@ final class Places {
     }
 
     /**
-     * Returns the reference for the place of another node. It uses Artery's control stream, where no
-     * message of the application is before a frame. In the ordinary stream, a backlog of those would
-     * look like a link that has failed. But frames would delay the heartbeats of Akka's own cluster
-     * there, which a node can join unless it runs in untrusted mode.
+     * Returns the reference for the place of another node. It uses Artery's control stream, where
+     * no message of the application is before a frame. In the ordinary stream, a backlog of those
+     * would look like a link that has failed. But frames would delay the heartbeats of Akka's own
+     * cluster there, which a node can join unless it runs in untrusted mode.
      */
     static ActorRef<Object> resolve(ActorSystem<?> system, String place) {
         InternalActorRef ref = (InternalActorRef) provider(system).resolveActorRef(place);

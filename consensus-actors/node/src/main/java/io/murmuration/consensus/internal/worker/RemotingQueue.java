@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * when Akka's queue for their node is full. Akka reports that on the thread of the sender, before
  * {@code tell} returns.
  *
- * <p>The sender waits for room, since its next message would overtake one that waited anywhere else.
- * Once the queue has stood still for 10 s, messages are dropped at once. Only those of the old
- * protocol, whose senders must not wait, are kept here. Thread-safe.
+ * <p>The sender waits for room, since its next message would overtake one that waited anywhere
+ * else. Once the queue has stood still for 10 s, messages are dropped at once. Only those of the
+ * old protocol, whose senders must not wait, are kept here. Thread-safe.
  */
 final class RemotingQueue {
 

@@ -33,7 +33,9 @@ final class WorkerRuns {
         return busy;
     }
 
-    /** Returns whether all actors have stopped, with their children, or stop this node themselves. */
+    /**
+     * Returns whether all actors have stopped, with their children, or stop this node themselves.
+     */
     boolean haveEnded() {
         return haveEnded.getAsBoolean() || (awaited() == 0 && busy.threads().isEmpty());
     }
