@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 final class TrafficNodes implements AutoCloseable {
 
     /** About so long an instance takes to be replaced. It only decides how fast nodes send. */
-    private static final int REPLACING_SECONDS = 20;
+    private static final int REPLACING_SECONDS = Integer.getInteger("murmuration.replacing.seconds", 20);
 
     /** A JVM that starts beside busy ones gets little of a small machine. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
