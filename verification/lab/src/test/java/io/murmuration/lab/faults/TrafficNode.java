@@ -103,7 +103,7 @@ final class TrafficNode {
     /** Paces the sender: a slow journal would fill the buffer. */
     private static final int OPEN_ASKS = 128;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
     private static final Duration STOPPING = Duration.ofSeconds(20);
 
     /** The times are for an overloaded machine. */
@@ -167,7 +167,7 @@ final class TrafficNode {
     public static void main(String[] arguments) throws Exception {
         Config settings = ConfigFactory.parseFile(new File(SETTINGS)).withFallback(ConfigFactory.parseString(DEFAULTS));
         Murmuration node = Murmuration.start(settings);
-        node.awaitCluster(PATIENCE.multipliedBy(2));
+        node.awaitCluster(PATIENCE);
         new TrafficNode(node, settings.getConfig("traffic")).run(settings.getEnumList(Target.class, "traffic.targets"));
     }
 

@@ -22,6 +22,7 @@ final class AkkaStash {
             .findAny()
             .orElseThrow(() -> new IllegalStateException("this version of Akka is not supported"));
 
+    private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
@@ -43,7 +44,7 @@ final class AkkaStash {
 
     /** Returns whether a message is one of Akka's persistence, which its stash does not take. */
     static boolean isOwn(Object message) {
-        return message.getClass().getName().startsWith("akka.persistence.");
+        return message.getClass().getName().startsWith(PERSISTENCE);
     }
 
     static boolean isFailedWrite(Object message) {
