@@ -505,6 +505,11 @@ public final class Region<C, A> implements LinkReports.Links {
         return count;
     }
 
+    /** Returns whether messages that {@link #undrained} counts wait for a node that answers. */
+    public boolean isBeingDrained() {
+        return outbox.undrained() > 0 && needed.stream().anyMatch(this::answers);
+    }
+
     /** Halts all actors, ends all messages and links, and takes in nothing more. */
     public void close(long now) {
         if (isClosed) {

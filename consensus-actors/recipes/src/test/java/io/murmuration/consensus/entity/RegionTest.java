@@ -201,6 +201,21 @@ class RegionTest {
     }
 
     @Test
+    void aNodeThatStopsWaitsForASlowActorWhileItsNodeAnswers() {
+        Node holder = new Node("a", settings(false, 10, 0));
+        Node sender = new Node("b", settings(false, 10, 0));
+        run(holder, 1, sender);
+        sender.send("slow", "1");
+        sender.region.drain(0);
+
+        sender.tick(30);
+        assertThat(sender.region.isBeingDrained()).isTrue();
+        holder.isMute = true;
+        sender.tick(5);
+        assertThat(sender.region.isBeingDrained()).isFalse();
+    }
+
+    @Test
     void aLinkThatIsFullOfRepliesStillTakesAMessage() {
         Link<String> link = new Link<>(1, 100, frame -> {});
         for (int reply = 0; reply < 2 * Link.WINDOW; reply++) {

@@ -109,10 +109,10 @@ final class TrafficNode {
     /** The times are for an overloaded machine. */
     private static final String DEFAULTS = """
             murmuration.membership.silence { floor = 30 s, ceiling = 40 s }
-            murmuration.consensus { transient = on, client.candidate-ttl = 30 s }
+            murmuration.consensus { transient = on, client.candidate-ttl = 30 s, shutdown.timeout = 3 minutes }
             akka.persistence.journal.plugin = jdbc-journal
             jdbc-journal.bufferSize = 100000
-            jdbc-journal.circuit-breaker.call-timeout = 60 s
+            jdbc-journal { circuit-breaker.call-timeout = 4 minutes, recovery-event-timeout = 4 minutes }
             jdbc-journal.slick {
               profile = "slick.jdbc.PostgresProfile$"
               db { driver = org.postgresql.Driver, numThreads = 5, maxConnections = 5, minConnections = 1 }

@@ -442,8 +442,9 @@ final class LocalRegion<M> {
         return region.undrained() + reports.pending() + (isQuiet ? 0 : 1);
     }
 
-    synchronized boolean isSerializing() {
-        return serializing.isBusy();
+    /** Returns whether a serializer or another node works on messages of this one. */
+    synchronized boolean isAtWork() {
+        return serializing.isBusy() || region.isBeingDrained();
     }
 
     synchronized void close() {

@@ -401,8 +401,7 @@ public final class Workers {
     private void await(CompletableFuture<Void> ending, StopPatience patience) {
         List<LocalRegion<?>> regions = regions();
         long nanos = patience.look(
-                awaitedRuns()
-                        + regions.stream().filter(LocalRegion::isSerializing).count(),
+                awaitedRuns() + regions.stream().filter(LocalRegion::isAtWork).count(),
                 regions.stream()
                         .mapToLong(each -> each.reports().stats().slotsUnplaced())
                         .sum(),
