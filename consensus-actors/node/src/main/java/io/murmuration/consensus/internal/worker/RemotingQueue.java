@@ -3,6 +3,8 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.ActorPath;
 import akka.actor.Address;
 import akka.actor.Dropped;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.WaitingReplies;
@@ -49,13 +51,15 @@ final class RemotingQueue {
 
     private final WaitingReplies<Address, Dropped> waiting = new WaitingReplies<>(WAITING);
     private final Map<Address, Stall> stalled = BoundedMap.firstInFirstOut(NODES);
+    private final ExtendedActorSystem system;
     private final Timing timing;
     private final MemberWatch members;
     private final Packing packing;
     private final Replies replies;
     private boolean hasRounds;
 
-    RemotingQueue(Timing timing, MemberWatch members, Packing packing, Replies replies) {
+    RemotingQueue(ActorSystem<?> system, Timing timing, MemberWatch members, Packing packing, Replies replies) {
+        this.system = (ExtendedActorSystem) system.classicSystem();
         this.timing = timing;
         this.members = members;
         this.packing = packing;
@@ -86,7 +90,10 @@ final class RemotingQueue {
     }
 
     private boolean waitsForRoom(Dropped dropped, Address node) {
-        while (!standsStill(node) && !Thread.currentThread().isInterrupted()) {
+        // The remoting ends before the workers, and its queue then stands still for good.
+        while (!system.isTerminating()
+                && !standsStill(node)
+                && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(PAUSE_NANOS);
             if (repeat(dropped)) {
                 moved(node);

@@ -47,7 +47,7 @@ final class WorkerNode {
         replies = new Replies(Places.provider(system), packing, system.executionContext());
         members = new MemberWatch(Membership.get(system), () -> placements.forEach(Placement::membersChanged));
         Membership.get(system).listen(members, own);
-        remoting = new RemotingQueue(timing, members, packing, replies);
+        remoting = new RemotingQueue(system, timing, members, packing, replies);
         // Akka calls such a subscriber on the thread that has dropped the message.
         ActorRef<Object> drops = Places.register(system, "murmuration-dropped", this::onDropped);
         system.classicSystem().eventStream().subscribe(Adapter.toClassic(drops), Dropped.class);
