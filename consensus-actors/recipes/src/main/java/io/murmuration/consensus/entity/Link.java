@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 public final class Link<I> {
 
-    /** What a frame asks of its receiver. */
+    /** The kind of a frame tells its receiver how to answer. */
     public enum Kind {
         PLAIN,
         /** The receiver answers at once. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LinkReports {
 
-    /** What it needs of the links of this node. */
+    /** The links of this node, which the reports are based on. */
     public interface Links {
 
         /** Returns the places that run slots, and have been silent for so many ticks. */

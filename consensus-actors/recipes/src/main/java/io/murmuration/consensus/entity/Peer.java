@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What a region keeps about another one, for as long as their link lasts. */
+/** The state of another region, kept for as long as the link to it lasts. */
 final class Peer<C> {
 
     private static final int CONGESTED_TICKS = 10;

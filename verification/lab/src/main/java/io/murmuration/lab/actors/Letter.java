@@ -25,7 +25,7 @@ final class Letter {
     /** Whether any node has reported it as dropped. */
     boolean isDropped;
 
-    /** What its sender has reported. */
+    /** The loss that its sender has reported; null if there is none. */
     @Nullable
     Loss loss;
 

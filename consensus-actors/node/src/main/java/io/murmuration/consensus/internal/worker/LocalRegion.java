@@ -337,7 +337,7 @@ final class LocalRegion<M> {
         }
     }
 
-    // What the placement calls.
+    // The placement calls these methods.
 
     synchronized void located(int slot, long token, String at, String obstacle) {
         if (obstacle.isEmpty()) {

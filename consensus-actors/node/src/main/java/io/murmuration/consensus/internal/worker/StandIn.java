@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class StandIn {
 
     /**
-     * What the stand-ins of a node share.
+     * The stand-ins of a node share this plan.
      *
      * @param session under which the node leads
      * @param ttl of the lease
