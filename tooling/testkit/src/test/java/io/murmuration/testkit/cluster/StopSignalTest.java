@@ -331,6 +331,60 @@ class StopSignalTest {
         assertThat(log).containsExactly("item 0", "item 1");
     }
 
+    /** Stashes all items until it gets 0, which it stores first if it is told to. */
+    private static final class Patient extends EventSourcedBehavior<Integer, Integer, Integer> {
+
+        private final boolean stores;
+        private final IntConsumer handler;
+        private boolean isOpen;
+
+        Patient(boolean stores, IntConsumer handler) {
+            super(PersistenceId.ofUniqueId("it"));
+            this.stores = stores;
+            this.handler = handler;
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<Integer, Integer, Integer> commandHandler() {
+            return (size, item) -> {
+                if (item == 0) {
+                    isOpen = true;
+                    return (stores ? Effect().persist(item) : Effect().none()).thenUnstashAll();
+                } else if (!isOpen) {
+                    return Effect().stash();
+                }
+                handler.accept(item);
+                return Effect().none();
+            };
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return (size, item) -> size + 1;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPersistentActorUnstashesNoCommandAfterTheEndOfItsSession(boolean stores) {
+        ActorRef<Integer> worker = persistent(Behaviors.setup(context -> new Patient(stores, item -> {
+            log.add("item " + item);
+            if (item == 2) {
+                Guards.leadership(context).invalidate();
+            }
+        })));
+
+        List.of(1, 2, 3, 4, 0).forEach(worker::tell);
+        cluster.time().advance(Duration.ofSeconds(3));
+
+        assertThat(log).containsExactly("item 1", "item 2");
+    }
+
     @Test
     void anAskThatFollowsAWriteIsAnsweredThoughTheStopCameDuringTheWrite() {
         Entities<Step> relays = everywhere(this::relays);

@@ -3,8 +3,13 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
+import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.scaladsl.ActorContext;
+import io.murmuration.consensus.Leadership;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
@@ -17,20 +22,64 @@ import java.util.regex.Pattern;
  */
 final class AkkaStash {
 
-    private static final Field RESTARTING = Arrays.stream(RestartSupervisor.class.getDeclaredFields())
-            .filter(field -> field.getName().endsWith("restartingInProgress") && field.trySetAccessible())
-            .findAny()
-            .orElseThrow(() -> new IllegalStateException("this version of Akka is not supported"));
+    private static final Field RESTARTING = field(RestartSupervisor.class, "restartingInProgress");
+    private static final String HANDLING = "$HandlingCommands";
 
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
     private static final Pattern FAILED_WRITE =
             Pattern.compile("\\$(WriteMessageFailure|WriteMessageRejected|UpsertFailure|DeleteFailure)$");
 
+    /** The fields that lead from a persistent actor that handles commands to its own stash. */
+    private static final ClassValue<List<Field>> WAY_TO_STASH = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> handlingCommands) {
+            List<Field> way = new ArrayList<>();
+            Class<?> owner = handlingCommands;
+            for (String name : List.of("$outer", "setup", "stashState", "_userStashBuffer")) {
+                Field field = field(owner, name);
+                way.add(field);
+                owner = field.getType();
+            }
+            return way;
+        }
+    };
+
     private AkkaStash() {}
+
+    private static Field field(Class<?> owner, String name) {
+        return Arrays.stream(owner.getDeclaredFields())
+                .filter(field -> field.getName().endsWith(name) && field.trySetAccessible())
+                .findAny()
+                .orElseThrow(() -> new IllegalStateException("this version of Akka is not supported"));
+    }
+
+    /**
+     * Guards the stash that a persistent actor fills by its effects. Akka empties it within one
+     * message, and offers no place for a check between two commands.
+     */
+    static void guardOwnStash(ActorContext<?> actor, Leadership leadership) {
+        Behavior<?> behavior = actor.currentBehavior();
+        if (!isPersistent(behavior) || !state(behavior).endsWith(HANDLING)) {
+            return;
+        }
+        Object owner = innermost(behavior);
+        List<Field> way = WAY_TO_STASH.get(owner.getClass());
+        Field stash = way.get(way.size() - 1);
+        try {
+            for (Field step : way.subList(0, way.size() - 1)) {
+                owner = step.get(owner);
+            }
+            if (stash.get(owner) instanceof StashBufferImpl<?> plain) {
+                stash.set(owner, UnstashGuard.ofPersistent(plain, leadership, actor.self()));
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
 
     static boolean wouldTake(Behavior<?> behavior) {
         return isInBackoff(behavior)
-                || (isPersistent(behavior) && !state(behavior).endsWith("$HandlingCommands"));
+                || (isPersistent(behavior) && !state(behavior).endsWith(HANDLING));
     }
 
     /** Returns whether a persistent actor writes events, its state or a snapshot. */
@@ -53,9 +102,11 @@ final class AkkaStash {
     }
 
     private static String state(Behavior<?> behavior) {
-        return behavior instanceof InterceptorImpl<?, ?> outer
-                ? state(outer.nestedBehavior())
-                : behavior.getClass().getName();
+        return innermost(behavior).getClass().getName();
+    }
+
+    private static Behavior<?> innermost(Behavior<?> behavior) {
+        return behavior instanceof InterceptorImpl<?, ?> outer ? innermost(outer.nestedBehavior()) : behavior;
     }
 
     static boolean isPersistent(Behavior<?> behavior) {

@@ -204,6 +204,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     @SuppressWarnings("unchecked") // only the region sends deliveries
     private Behavior<Object> receive(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        AkkaStash.guardOwnStash(context.asScala(), run.leadership);
         if (message instanceof Delivery<?> delivery) {
             return handle(context, (Delivery<EntityMessage>) delivery, target);
         } else if (message == StopSignal.STOP) {

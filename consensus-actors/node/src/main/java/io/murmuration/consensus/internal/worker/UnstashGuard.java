@@ -1,11 +1,14 @@
 package io.murmuration.consensus.internal.worker;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,11 +41,30 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         if (leadership.isValid()) {
             return target.apply(context, message);
         }
+        return drop(context.asJava().getSelf(), stash, stash.size() + 1);
+    }
+
+    /** Returns a stash that does the same for a persistent actor, which unstashes one by one. */
+    static Object ofPersistent(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
+        Class<?> type = akka.actor.typed.scaladsl.StashBuffer.class;
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            if (method.getName().equals("unstash") && !leadership.isValid()) {
+                return drop(actor, stash, stash.size());
+            }
+            try {
+                return method.invoke(stash, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        });
+    }
+
+    private static Behavior<Object> drop(ActorRef<?> actor, StashBuffer<?> stash, int count) {
+        stash.clear();
         LOG.warn(
                 "stashed messages dropped: actor={} count={} reason=the session of its worker may have expired",
-                context.asJava().getSelf().path(),
-                stash.size() + 1);
-        stash.clear();
+                actor.path(),
+                count);
         return Behaviors.stopped();
     }
 
