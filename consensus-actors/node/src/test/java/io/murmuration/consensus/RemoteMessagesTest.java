@@ -4,11 +4,13 @@ import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import akka.actor.Dropped;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.eventstream.EventStream;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.JSerializer;
@@ -65,6 +67,7 @@ class RemoteMessagesTest {
                 case "overflows" -> throw new StackOverflowError();
                 case "hangs" -> MAY_WRITE.join().getBytes(StandardCharsets.UTF_8);
                 case "blocks the remoting" -> MAY_SEND.join().getBytes(StandardCharsets.UTF_8);
+                case "pauses the remoting" -> MAY_GO_ON.join().getBytes(StandardCharsets.UTF_8);
                 default -> text.getBytes(StandardCharsets.UTF_8);
             };
         }
@@ -91,6 +94,7 @@ class RemoteMessagesTest {
     private static final Set<String> THREADS = ConcurrentHashMap.newKeySet();
     private static final CompletableFuture<String> MAY_WRITE = new CompletableFuture<>();
     private static final CompletableFuture<String> MAY_SEND = new CompletableFuture<>();
+    private static final CompletableFuture<String> MAY_GO_ON = new CompletableFuture<>();
     private static final BlockingQueue<Object> HANDLED = new LinkedBlockingQueue<>();
     private static final BlockingQueue<WorkerEvent> EVENTS = new LinkedBlockingQueue<>();
 
@@ -223,6 +227,33 @@ class RemoteMessagesTest {
                         .map(row -> ((Row) row).number())
                         .toList())
                 .isEqualTo(IntStream.range(0, 10_000).boxed().toList());
+    }
+
+    @Test
+    void messagesForAnOrdinaryActorKeepTheirOrderThoughAkkasQueueStandsStillForSeconds() {
+        TestProbe<Object> ordinary = host.kit.createTestProbe();
+        ActorRef<Object> remote = ActorRefResolver.get(sender.kit.system())
+                .resolveActorRef(ActorRefResolver.get(host.kit.system()).toSerializationFormat(ordinary.getRef()));
+        TestProbe<Dropped> refusals = sender.kit.createTestProbe();
+        sender.kit.system().eventStream().tell(new EventStream.Subscribe<>(Dropped.class, refusals.getRef()));
+        remote.tell(new Odd("pauses the remoting"));
+
+        CompletableFuture.runAsync(() ->
+                IntStream.range(0, 5_000).forEach(row -> remote.tell(new Row(row, List.of()))));
+        try {
+            // The sender tries again every millisecond.
+            refusals.receiveSeveralMessages(1_500, PATIENCE);
+        } finally {
+            refusals.stop();
+            MAY_GO_ON.complete("at last");
+        }
+
+        ordinary.expectMessage(PATIENCE, new Odd("at last"));
+        assertThat(ordinary.receiveSeveralMessages(5_000, PATIENCE).stream()
+                        .map(row -> ((Row) row).number())
+                        .toList())
+                .isEqualTo(IntStream.range(0, 5_000).boxed().toList());
+        THREADS.clear();
     }
 
     @Test

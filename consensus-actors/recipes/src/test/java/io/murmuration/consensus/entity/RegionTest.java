@@ -37,6 +37,7 @@ class RegionTest {
         final ArrayDeque<Runnable> mail = new ArrayDeque<>();
         final List<String> told = new ArrayList<>();
         boolean isMute;
+        boolean othersAreAnswered;
         boolean isAskerOverdue;
         int replyBytes;
 
@@ -146,6 +147,11 @@ class RegionTest {
         }
 
         @Override
+        public boolean isBusyWithOthers(String at) {
+            return othersAreAnswered;
+        }
+
+        @Override
         public Urgency urgency(String content) {
             boolean isAsk = content.equals("ask");
             return Urgency.of(isAsk, isAsk, isAskerOverdue, false);
@@ -213,6 +219,20 @@ class RegionTest {
         holder.isMute = true;
         sender.tick(5);
         assertThat(sender.region.isBeingDrained()).isFalse();
+    }
+
+    @Test
+    void aLinkIsNotSilentWhileItsNodeAnswersOtherRegions() {
+        Node holder = new Node("a", ENTITIES);
+        Node sender = new Node("b", ENTITIES);
+        run(holder, 1, sender);
+        holder.isMute = true;
+        sender.send("ann", "1");
+        sender.tick(50);
+
+        assertThat(sender.region.silentFor(20)).containsExactly("a");
+        sender.othersAreAnswered = true;
+        assertThat(sender.region.silentFor(20)).isEmpty();
     }
 
     @Test
