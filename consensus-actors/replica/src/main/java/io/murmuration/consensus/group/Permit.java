@@ -1,0 +1,34 @@
+package io.murmuration.consensus.group;
+
+import io.murmuration.consensus.machine.QuietTimes;
+
+/**
+ * What the record in the arbiter lets the replicas of one node do. They ask on their own thread,
+ * each time anew, and no method blocks.
+ */
+public interface Permit {
+
+    /** The permit of a node without an arbiter. */
+    Permit ALWAYS = new Permit() {};
+
+    /**
+     * Returns why a leader on this node must not serve now; empty if it may. It goes on leading, but
+     * acknowledges nothing to clients, confirms no read, and neither renews nor expires a session.
+     */
+    default String whyNotServe(long nowNanos) {
+        return "";
+    }
+
+    /** Returns how many voters the store needs before it takes a command of a client. */
+    default int votersForCommands() {
+        return 0;
+    }
+
+    /**
+     * Returns whether the leader of the store may propose a command on whose result its caller may
+     * rely for so long. If not, the record is being changed, and the leader asks again.
+     */
+    default boolean mayGrant(QuietTimes reliance, long nowNanos) {
+        return true;
+    }
+}

@@ -1,0 +1,32 @@
+package io.murmuration.consensus.group;
+
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.machine.QuietTimes;
+import java.util.List;
+
+/**
+ * What the rules of the arbiter need to know of one replica.
+ *
+ * @param lastTerm the term of the last entry in its log
+ * @param leads whether it leads with a majority, and has committed an entry of its term
+ * @param hearsLeader whether it leads, or has heard a leader within an election timeout
+ * @param isOneOfTwo whether it may take the group over: it has two voters, and no configuration
+ *     from the applied one to the end of the log can commit or elect without this replica
+ * @param isSealed whether it has durably voted for itself in {@code term}, and has no entry of it
+ * @param voters of the applied configuration; of both halves if that is joint
+ * @param level the feature level of its state
+ * @param reliance of the present holders, if it leads the store
+ */
+public record ReplicaFacts(
+        String group,
+        long replica,
+        long term,
+        long lastTerm,
+        long lastIndex,
+        boolean leads,
+        boolean hearsLeader,
+        boolean isOneOfTwo,
+        boolean isSealed,
+        List<ReplicaAddress> voters,
+        int level,
+        QuietTimes reliance) {}

@@ -1,0 +1,51 @@
+package io.murmuration.consensus.machine;
+
+import java.util.function.ToLongFunction;
+
+/**
+ * For how long holders may rely on what a cluster has granted: the longest TTL plus delay of each
+ * kind, in milliseconds. A successor that may lack writes grants nothing of a kind for that time.
+ */
+public record QuietTimes(long locks, long elections, long etcd, long zookeeper) {
+
+    /** What is granted. */
+    public enum Kind {
+        LOCKS,
+        ELECTIONS,
+        ETCD,
+        ZOOKEEPER
+    }
+
+    public static final QuietTimes NONE = new QuietTimes(0, 0, 0, 0);
+
+    public static QuietTimes of(ToLongFunction<Kind> millis) {
+        return new QuietTimes(
+                millis.applyAsLong(Kind.LOCKS),
+                millis.applyAsLong(Kind.ELECTIONS),
+                millis.applyAsLong(Kind.ETCD),
+                millis.applyAsLong(Kind.ZOOKEEPER));
+    }
+
+    public static QuietTimes of(Kind kind, long millis) {
+        return of(each -> each == kind ? millis : 0);
+    }
+
+    public long millis(Kind kind) {
+        return switch (kind) {
+            case LOCKS -> locks;
+            case ELECTIONS -> elections;
+            case ETCD -> etcd;
+            case ZOOKEEPER -> zookeeper;
+        };
+    }
+
+    /** Returns the longer time of each kind. */
+    public QuietTimes max(QuietTimes other) {
+        return of(kind -> Math.max(millis(kind), other.millis(kind)));
+    }
+
+    /** Returns whether no time of the other one is longer. */
+    public boolean covers(QuietTimes other) {
+        return locks >= other.locks && elections >= other.elections && etcd >= other.etcd && zookeeper >= other.zookeeper;
+    }
+}
