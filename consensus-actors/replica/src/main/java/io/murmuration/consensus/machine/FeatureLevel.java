@@ -94,8 +94,11 @@ public final class FeatureLevel {
     /** Registrations and flags of Consul's port. */
     public static final int CONSUL = 15;
 
+    /** The cluster has a record at its arbiter, and the store keeps {@link QuietTimes}. */
+    public static final int ARBITER = 16;
+
     /** The highest level that this release supports. */
-    public static final int NEWEST = TREE_LOCKS;
+    public static final int NEWEST = ARBITER;
 
     /** The highest level that can be encoded. */
     public static final int MOST = 999;

@@ -2,6 +2,7 @@ package io.murmuration.consensus.machine;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,29 @@ public interface StateMachine {
      */
     default int levelOf(ByteBuffer command) {
         return FeatureLevel.FIRST;
+    }
+
+    /**
+     * Returns for how long a caller may rely on what this command grants, now or after it has
+     * waited. The leader asks before it proposes each command, so the answer for an ordinary one
+     * allocates nothing. Unreadable commands grant nothing.
+     *
+     * @param command its position does not change
+     * @param ttlNanos of a session or lease, which may be another than that of the request; 0 if it
+     *     is not open
+     */
+    default QuietTimes relianceOf(ByteBuffer command, LongUnaryOperator ttlNanos) {
+        return QuietTimes.NONE;
+    }
+
+    /**
+     * Returns the longest time of each kind for which present holders and waiters may rely on this
+     * state, and former holders on an earlier one. The leader asks every few seconds.
+     *
+     * @param ttlNanos of a session or lease; 0 if it is not open
+     */
+    default QuietTimes reliance(LongUnaryOperator ttlNanos) {
+        return QuietTimes.NONE;
     }
 
     /**

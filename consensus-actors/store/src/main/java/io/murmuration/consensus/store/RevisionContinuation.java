@@ -1,5 +1,7 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.machine.QuietTimes;
+
 /**
  * How a store follows former ones, whose clients may hold numbers that it knows nothing of. Its
  * revisions and ids continue at the wall clock. Those that are ahead of the clock continue 2^40
@@ -8,8 +10,9 @@ package io.murmuration.consensus.store;
  * @param startMicros the wall clock, in microseconds since 1970; 0 to 2^53
  * @param complete whether the state has every write that was ever acknowledged. Then sequential
  *     keys and versions of documents go on without a gap
+ * @param quiet for how long holders that an incomplete state does not know may rely on their grants
  */
-public record RevisionContinuation(long startMicros, boolean complete) {
+public record RevisionContinuation(long startMicros, boolean complete, QuietTimes quiet) {
 
     private static final long MAX_MICROS = 1L << 53;
 
@@ -18,5 +21,10 @@ public record RevisionContinuation(long startMicros, boolean complete) {
             throw new IllegalArgumentException("the wall clock shows " + startMicros
                     + " microseconds since 1970, which is not between 1970 and 2255: set the clock");
         }
+    }
+
+    /** A continuation that waits only for the holders that the state knows. */
+    public RevisionContinuation(long startMicros, boolean complete) {
+        this(startMicros, complete, QuietTimes.NONE);
     }
 }
