@@ -15,6 +15,7 @@ import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.machine.QuietTimes;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,6 +92,13 @@ public final class Backup {
         return groups.get(0).version();
     }
 
+    /** Returns how far its store is. */
+    @InternalApi
+    public Group store() {
+        FrozenGroup store = groups.get(0);
+        return new Group(store.group(), store.index(), store.term(), store.version());
+    }
+
     /** Writes the backup; possible only once. The stream is flushed, and stays open. */
     public Summary writeTo(OutputStream out) throws IOException {
         BackupWriter writer = new BackupWriter(out);
@@ -158,7 +166,7 @@ public final class Backup {
                     Store store = new Store(sessions);
                     GroupReplay replay = new GroupReplay(store, sessions);
                     replay.read(content, group.index(), group.term());
-                    revision[0] = cluster.takeStore(replay, store, self, group.term());
+                    revision[0] = cluster.takeStore(replay, store, self, group.term(), QuietTimes.LEAST);
                 } else {
                     SnapshotMeta meta = new SnapshotMeta(group.index(), group.term(), Configuration.EMPTY);
                     cluster.takeGroup(group.name(), self, meta, content).close();

@@ -19,6 +19,7 @@ import io.murmuration.consensus.raft.Ready.StorageAppend;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.machine.QuietTimes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,19 +88,19 @@ public final class ClusterRecovery {
 
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
-        return recover(directory, new NewCluster(directory::successorDisk), GroupReplay::address);
+        return recover(directory, new NewCluster(directory::successorDisk), GroupReplay::address, QuietTimes.LEAST);
     }
 
     /**
-     * Does the same for a node that runs at this endpoint, as the cluster with this id. The log
+     * Does the same for a node that runs at this address, as the cluster with this id. The log
      * need not name the node. The directory is not closed meanwhile.
      */
     @InternalApi
-    public static Recovered recover(NodeDirectory directory, long clusterId, String node, String endpoint) {
+    public static Recovered recover(NodeDirectory directory, long clusterId, ReplicaAddress node, QuietTimes quiet) {
         return directory.whileOpen(() -> recover(
                 directory,
                 new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT),
-                (replay, replica) -> new ReplicaAddress(replica, node, endpoint)));
+                (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()), quiet));
     }
 
     /** Finds the address of a replica; null if it has none. */
@@ -108,10 +109,10 @@ public final class ClusterRecovery {
         ReplicaAddress of(GroupReplay replay, long replica);
     }
 
-    private static Recovered recover(NodeDirectory directory, NewCluster cluster, Addresses addresses) {
+    private static Recovered recover(NodeDirectory directory, NewCluster cluster, Addresses addresses, QuietTimes quiet) {
         if (directory.standing() instanceof Standing.Initialised former) {
             try {
-                return new ClusterRecovery(directory, cluster).recover(former, addresses);
+                return new ClusterRecovery(directory, cluster).recover(former, addresses, quiet);
             } catch (LogException e) {
                 directory.giveUpSuccessor();
                 throw e;
@@ -127,7 +128,7 @@ public final class ClusterRecovery {
                         + "): there is nothing to recover");
     }
 
-    private Recovered recover(Standing.Initialised former, Addresses addresses) {
+    private Recovered recover(Standing.Initialised former, Addresses addresses, QuietTimes quiet) {
         SessionTable sessions = new SessionTable();
         Store store = new Store(sessions);
         GroupReplay replay = new GroupReplay(store, sessions);
@@ -153,7 +154,7 @@ public final class ClusterRecovery {
         List<String> nodes =
                 replay.addresses().stream().map(ReplicaAddress::node).sorted().toList();
         long newestRevision = store.revision();
-        long revision = cluster.takeStore(replay, store, self, term);
+        long revision = cluster.takeStore(replay, store, self, term, quiet);
         List<String> groups = new ArrayList<>();
         for (String group : directory.groups()) {
             if (!group.equals(Coordination.STORE) && logs.exists(group) && copyGroup(group, former.clusterId(), self)) {

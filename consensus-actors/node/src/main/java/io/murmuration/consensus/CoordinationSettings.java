@@ -7,7 +7,9 @@ import io.murmuration.consensus.autopilot.Goal;
 import io.murmuration.consensus.client.ClientSettings;
 import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.raft.RaftSettings;
 import io.murmuration.consensus.store.Bounds;
@@ -36,6 +38,7 @@ import java.util.TreeSet;
  * @param backups written while this node is the leader
  * @param contacts of a client that is not a member
  * @param shutdown what becomes of code that runs when this node is told to stop
+ * @param arbiter which decides between the clusters of transient nodes
  */
 public record CoordinationSettings(
         Role role,
@@ -50,7 +53,8 @@ public record CoordinationSettings(
         int keptVersions,
         Backups backups,
         Contacts contacts,
-        Shutdown shutdown) {
+        Shutdown shutdown,
+        Arbiter arbiter) {
 
     /** The path of these settings. */
     public static final String ROOT = "murmuration.consensus";
@@ -95,6 +99,9 @@ public record CoordinationSettings(
             "locks.session-ttl",
             "locks.warn-held-longer-than",
             "config.kept-versions",
+            "arbiter.url",
+            "arbiter.lease",
+            "arbiter.wait-for-voters",
             "backup.every",
             "backup.dir",
             "backup.keep",
@@ -309,9 +316,19 @@ public record CoordinationSettings(
 
     /** Returns the time between two scheduled backups; 0 if there are none. */
     public Duration backupInterval() {
-        boolean usual =
-                isTransient() && backups.every().isZero() && !backups.dir().isEmpty();
-        return usual ? Duration.ofMinutes(1) : backups.every();
+        return backups.every().isZero() && !arbiterUrl().isEmpty() ? Duration.ofMinutes(1) : backups.every();
+    }
+
+    /** Returns for how long holders rely on what they get with these settings. */
+    @InternalApi
+    public QuietTimes quietTimes() {
+        return new QuietTimes(locks.sessionTtl().toMillis(), client.candidateTtl().toMillis(), 0, 0);
+    }
+
+    /** Returns where a transient node has its record and its backups; empty if nowhere. */
+    @InternalApi
+    public String arbiterUrl() {
+        return !isTransient() ? "" : arbiter.url().isEmpty() ? backups.dir() : arbiter.url();
     }
 
     /** Returns the wanted number of voters of an application's group. */
@@ -354,8 +371,35 @@ public record CoordinationSettings(
             require(
                     every.isZero() || (every.toMillis() >= 1_000 && every.toDays() <= 365),
                     "backup.every must be 0, or from 1 s to 365 d, not " + every);
-            require(every.isZero() || !dir.isEmpty(), "backup.dir is empty: name the folder for the backups");
             require(keep >= 1 && keep <= 100_000, "backup.keep must be from 1 to 100000, not " + keep);
+        }
+    }
+
+    /**
+     * The place whose record says which cluster of transient nodes is current.
+     *
+     * @param url a folder, a JDBC URL, {@code datasource} or a bucket; empty for {@code backup.dir}
+     * @param lease for which the cluster serves after its leader has renewed the record; 0 for none
+     * @param waitForVoters for which a recovery that may lose writes waits for the missing voters
+     */
+    public record Arbiter(String url, Duration lease, Duration waitForVoters) {
+
+        /** Only {@code backup.dir}, without a lease. */
+        public static final Arbiter NONE = new Arbiter("", Duration.ZERO, Duration.ofMinutes(2));
+
+        public Arbiter {
+            require(
+                    lease.isZero() || (lease.toSeconds() >= 6 && lease.toDays() < 1),
+                    "arbiter.lease must be 0, or at least 6 s and less than 1 d, not " + lease);
+            require(
+                    !waitForVoters.isNegative() && waitForVoters.toDays() <= 365,
+                    "arbiter.wait-for-voters must be from 0 to 365 d, not " + waitForVoters);
+        }
+
+        /** Shows no password. */
+        @Override
+        public String toString() {
+            return "Arbiter[url=" + Arbiters.shown(url) + ", lease=" + lease + ", waitForVoters=" + waitForVoters + "]";
         }
     }
 
@@ -428,6 +472,38 @@ public record CoordinationSettings(
                 Shutdown.USUAL);
     }
 
+    /** Creates settings whose arbiter is {@code backup.dir}. */
+    public CoordinationSettings(
+            Role role,
+            Founders founders,
+            Storage storage,
+            Network network,
+            RaftTiming raft,
+            StoreLimits store,
+            Client client,
+            Autopilot autopilot,
+            LockHolding locks,
+            int keptVersions,
+            Backups backups,
+            Contacts contacts,
+            Shutdown shutdown) {
+        this(
+                role,
+                founders,
+                storage,
+                network,
+                raft,
+                store,
+                client,
+                autopilot,
+                locks,
+                keptVersions,
+                backups,
+                contacts,
+                shutdown,
+                Arbiter.NONE);
+    }
+
     /** Creates settings of a node that is a member. */
     public CoordinationSettings(
             Role role,
@@ -490,6 +566,16 @@ public record CoordinationSettings(
                         || founders.initialMembers().isEmpty(),
                 "initial-members must be empty, because transient = on: transient nodes have no lasting names");
         require(
+                backups.every().isZero() || !backups.dir().isEmpty() || !arbiter.url().isEmpty(),
+                "backup.dir is empty: name the folder for the backups");
+        require(
+                role == Role.CLIENT || storage.isTransient() || arbiter.url().isEmpty(),
+                "arbiter.url is only for nodes with transient = on: nodes with volumes use backup.dir");
+        require(
+                role == Role.CLIENT || arbiter.lease().isZero() || !arbiter.url().isEmpty()
+                        || (storage.isTransient() && !backups.dir().isEmpty()),
+                "arbiter.lease needs a transient node with arbiter.url or backup.dir");
+        require(
                 contacts.addresses().isEmpty() || (role == Role.CLIENT && !network.artery()),
                 "client.addresses is only for a node with role = client and transport = sockets");
         require(
@@ -527,7 +613,17 @@ public record CoordinationSettings(
                 read.wholeNumber("config.kept-versions"),
                 new Backups(read.duration("backup.every"), read.text("backup.dir"), read.wholeNumber("backup.keep")),
                 new Contacts(read.textsOrOne("client.addresses"), read.onOff("client.fixed-addresses")),
-                new Shutdown(read.duration("shutdown.timeout"), read.onOff("shutdown.interrupt-leaders"))));
+                new Shutdown(read.duration("shutdown.timeout"), read.onOff("shutdown.interrupt-leaders")),
+                arbiter(read)));
+    }
+
+    private static Arbiter arbiter(SettingsReader read) {
+        String url = read.text("arbiter.url");
+        Duration usual = Duration.ofSeconds(url.isEmpty() ? 0 : 30);
+        return new Arbiter(
+                url,
+                read.text("arbiter.lease").isEmpty() ? usual : read.duration("arbiter.lease"),
+                read.duration("arbiter.wait-for-voters"));
     }
 
     /** Returns the default settings, with storage in memory. */

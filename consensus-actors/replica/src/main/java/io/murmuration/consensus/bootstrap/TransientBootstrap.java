@@ -15,11 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a transient node becomes part of a cluster. The nodes with the lowest names found one, and
+ * How a transient node joins a cluster. Without an arbiter, the nodes with the lowest names found one, and
  * every other node is a witness that it has known none. Gossip may be out of date, so the proposer
  * asks each of them. Of two proposers, the seeds of one list the other, who refuses.
  *
@@ -81,6 +82,8 @@ public final class TransientBootstrap implements Bootstrap {
     private String problem = "";
     private String refusal = "";
     private String waiting = "";
+    private LongPredicate isOver = cluster -> false;
+    private boolean mayFound = true;
 
     /**
      * Continues from the state recorded in the data directory.
@@ -124,6 +127,16 @@ public final class TransientBootstrap implements Bootstrap {
                         state,
                         FeatureLevel.NEWEST)
                 .as(NodeAdvertisement.Kind.TRANSIENT));
+    }
+
+    /**
+     * Takes what {@link Arbitration} knows. {@link #view} follows.
+     *
+     * @param founds whether this class founds the cluster; otherwise it only joins one
+     */
+    public void arbitrated(LongPredicate over, boolean founds) {
+        isOver = over;
+        mayFound = founds;
     }
 
     /** Updates the members. {@link #view} follows, with those whose clusters count. */
@@ -191,7 +204,7 @@ public final class TransientBootstrap implements Bootstrap {
 
     private SortedSet<Long> clusters() {
         SortedSet<Long> clusters = view.clusters();
-        clusters.removeIf(fleet::hasEnded);
+        clusters.removeIf(cluster -> fleet.hasEnded(cluster) || isOver.test(cluster));
         return clusters;
     }
 
@@ -247,6 +260,11 @@ public final class TransientBootstrap implements Bootstrap {
     }
 
     private void proposeIfReady(long nowNanos) {
+        if (!mayFound) {
+            unprepare();
+            explain("");
+            return;
+        }
         String why = hasKnownCluster
                 ? "this node has known a cluster and founds no other: it waits until it sees one. If all of its"
                         + " replicas are lost, stop the instances that have known it"
@@ -429,6 +447,8 @@ public final class TransientBootstrap implements Bootstrap {
             return "it has accepted to found cluster " + hex(current.clusterId()) + " with " + current.names();
         } else if (phase != Phase.EMPTY || hasKnownCluster || !clusters().isEmpty()) {
             return "it has known a cluster";
+        } else if (!mayFound) {
+            return "it leaves the founding to the record in its arbiter";
         }
         // T-4: whatever this node proposes later then needs the answers of these founders.
         return plan().whyNotListed(proposed.names());

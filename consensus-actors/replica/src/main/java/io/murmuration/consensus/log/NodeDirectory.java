@@ -2,6 +2,7 @@ package io.murmuration.consensus.log;
 
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.log.LogRefusedException.Reason;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   DIR/joins-only       exists if files were set aside: the node may only join a cluster
  *   DIR/node/acceptance  the one bootstrap that it has accepted
  *   DIR/node/identity    cluster id and replica id
+ *   DIR/node/generation  what the record in the arbiter says about that cluster
  *   DIR/node/name        the configured name of the node
  *   DIR/groups/NAME/     the log of a group
  *   DIR/aside-N/         files that were set aside, unchanged
@@ -42,6 +44,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String ACCEPTANCE = "acceptance";
     private static final String IDENTITY = "identity";
     private static final String NAME = "name";
+    private static final String GENERATION = "generation";
     /** In the folder {@code node} of a successor: all its files are written. */
     private static final String COMPLETE = "complete";
 
@@ -56,6 +59,9 @@ public final class NodeDirectory implements AutoCloseable {
     private String node = "";
     /** The name that is stored; empty if there is none. */
     private String recorded = "";
+
+    private @Nullable GenerationNote note;
+    private GenerationNote nextNote = GenerationNote.RESTORED;
 
     private long crashedHolder;
     private boolean held;
@@ -206,6 +212,33 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns what the files say about their cluster and its record; null if nothing. */
+    @InternalApi
+    public @Nullable GenerationNote note() {
+        return note;
+    }
+
+    /** Stores that note; null deletes it. It leaves with the files. */
+    @InternalApi
+    public void note(@Nullable GenerationNote next) {
+        try {
+            if (next != null) {
+                write(GENERATION, next.encode());
+            } else if (note != null) {
+                delete(place.folder(NODE), List.of(GENERATION));
+            }
+            note = next;
+        } catch (IOException e) {
+            throw new LogException(place() + ": deleting " + GENERATION + " failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    /** Sets the note with which {@link #replace} stores the next logs. */
+    @InternalApi
+    public void nextNote(GenerationNote next) {
+        nextNote = next;
+    }
+
     /** Returns the location, for messages. */
     public String place() {
         return place.top().place();
@@ -324,8 +357,9 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             if (place.has(NODE)) {
                 // The acceptance goes first: with it, a founder would begin again under its old id.
-                delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME));
+                delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME, GENERATION));
             }
+            note = null;
             for (String group : groups()) {
                 Disk log = logDisk(group);
                 delete(log, log.list());
@@ -430,12 +464,14 @@ public final class NodeDirectory implements AutoCloseable {
             if (!recorded.isEmpty()) {
                 NodeFile.write(next, NAME, recorded.getBytes(StandardCharsets.UTF_8));
             }
+            NodeFile.write(next, GENERATION, nextNote.encode());
             NodeFile.write(next, IDENTITY, identity(clusterId, replicaId));
             replacing = true;
             NodeFile.write(next, COMPLETE, new byte[0]);
             moveIn(successor);
             replacing = false;
             standing = new Standing.Initialised(clusterId, replicaId);
+            note = nextNote;
             String kept = successor;
             successor = "";
             return kept;
@@ -559,6 +595,7 @@ public final class NodeDirectory implements AutoCloseable {
             }
         }
         recorded = "";
+        note = null;
         return into;
     }
 
@@ -592,6 +629,11 @@ public final class NodeDirectory implements AutoCloseable {
         if (names.contains(NAME)) {
             recorded =
                     StandardCharsets.UTF_8.decode(NodeFile.read(folder, NAME)).toString();
+        }
+        try {
+            note = names.contains(GENERATION) ? GenerationNote.decode(NodeFile.read(folder, GENERATION)) : null;
+        } catch (IllegalArgumentException e) {
+            throw new DamagedLogException(GENERATION, 16, 0, String.valueOf(e.getMessage()));
         }
         if (names.contains(IDENTITY)) {
             ByteBuffer content = NodeFile.read(folder, IDENTITY);

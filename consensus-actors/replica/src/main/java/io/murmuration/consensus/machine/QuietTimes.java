@@ -18,6 +18,9 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
 
     public static final QuietTimes NONE = new QuietTimes(0, 0, 0, 0);
 
+    /** What the default settings need. A record never has less, so such grants never wait for it. */
+    public static final QuietTimes LEAST = new QuietTimes(10_000, 5_000, 0, 0);
+
     public static QuietTimes of(ToLongFunction<Kind> millis) {
         return new QuietTimes(
                 millis.applyAsLong(Kind.LOCKS),
@@ -42,6 +45,11 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
     /** Returns the longer time of each kind. */
     public QuietTimes max(QuietTimes other) {
         return of(kind -> Math.max(millis(kind), other.millis(kind)));
+    }
+
+    /** Returns the shorter time of each kind. */
+    public QuietTimes min(QuietTimes other) {
+        return of(kind -> Math.min(millis(kind), other.millis(kind)));
     }
 
     /** Returns whether no time of the other one is longer. */

@@ -65,6 +65,16 @@ public record Survey(List<Answer> answers) {
         return hasLeader() || answering > voters.size() / 2;
     }
 
+    /** Returns the ids of the replicas that have a log, the most advanced first. */
+    public List<Long> byLog() {
+        return answers.stream()
+                .map(Answer::status)
+                .filter(status -> status.lastIndex() > 0)
+                .sorted(BY_LOG.reversed())
+                .map(GroupStatus::replica)
+                .toList();
+    }
+
     /** Returns the replica with the most advanced log, voter or not; empty if all are empty. */
     public Optional<Answer> mostAdvanced() {
         return answers.stream()

@@ -66,7 +66,7 @@ public final class BackupFolder implements BackupPlace {
      * @return its file
      */
     @Override
-    public Path save(Backup backup) throws IOException {
+    public String save(Backup backup) throws IOException {
         PrivateFiles.createFolder(folder);
         for (Path left : files(TEMPORARY)) {
             Files.delete(left);
@@ -82,14 +82,14 @@ public final class BackupFolder implements BackupPlace {
             for (Path old : all.subList(0, Math.max(0, all.size() - kept))) {
                 Files.delete(old);
             }
-            return file;
+            return file.toString();
         } finally {
             Files.deleteIfExists(temporary);
         }
     }
 
     /** Writes a new file, and reads it back. Reports the numbers of bytes of both. */
-    static Summary writeChecked(Backup backup, Path file, LongConsumer progress) throws IOException {
+    private static Summary writeChecked(Backup backup, Path file, LongConsumer progress) throws IOException {
         Summary written = write(backup, file, progress);
         try (InputStream in = new BufferedInputStream(reporting(Files.newInputStream(file), progress), 1 << 16)) {
             if (!Backup.verify(in).equals(written)) {
@@ -109,7 +109,7 @@ public final class BackupFolder implements BackupPlace {
         }
     }
 
-    private static InputStream reporting(InputStream file, LongConsumer progress) {
+    static InputStream reporting(InputStream file, LongConsumer progress) {
         return new FilterInputStream(file) {
             @Override
             public int read(byte[] bytes, int from, int length) throws IOException {
@@ -120,7 +120,7 @@ public final class BackupFolder implements BackupPlace {
         };
     }
 
-    private static OutputStream reporting(OutputStream file, LongConsumer progress) {
+    static OutputStream reporting(OutputStream file, LongConsumer progress) {
         return new FilterOutputStream(file) {
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {

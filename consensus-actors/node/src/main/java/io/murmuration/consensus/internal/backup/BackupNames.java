@@ -17,11 +17,11 @@ import java.util.regex.Pattern;
  *
  * <pre>
  *   murmuration-NAME.TIME.rREVISION.iINDEX.backup   a backup that a node wrote
- *   murmuration-NAME.TIME.rREVISION.iINDEX.final    its mark, which is empty
+ *   murmuration-NAME.TIME.rREVISION.iINDEX.final    its mark, if the cluster had no record
  *   murmuration-NAME.ANYTHING.backup                a backup that an operator put there
- *   murmuration-NAME.clusters                       the ids of the latest clusters, in order
- *   murmuration-NAME.RANDOM.tmp                     a backup that is being written
- *   murmuration-NAME.RANDOM.probe                   a test of the folder
+ *   murmuration-NAME.clusters                       the latest clusters, for nodes of milestone 4
+ *   murmuration-NAME.record                         the record, which says which cluster is current
+ *   murmuration-NAME.test                           a record that only tests the arbiter
  * </pre>
  *
  * <p>NAME has small letters, digits and hyphens as they are, and every other byte of the cluster
@@ -42,8 +42,6 @@ final class BackupNames {
 
     private static final String BACKUP = ".backup";
     private static final String MARK = ".final";
-    private static final String TEMPORARY = ".tmp";
-    private static final String PROBE = ".probe";
     private static final int NAME_LETTERS = 100;
     private static final int FILE_LETTERS = 240;
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9._-]{1," + FILE_LETTERS + "}");
@@ -67,22 +65,18 @@ final class BackupNames {
         begin = "murmuration-" + name + ".";
     }
 
-    String of(Backup.Summary summary) throws IOException {
-        Backup.Group store = BackupReader.storeOf(summary);
-        return begin + BackupFolder.TIME.format(summary.head().taken()) + ".r" + store.version() + ".i" + store.index()
+    String of(Backup backup) {
+        Backup.Group store = backup.store();
+        return begin + BackupFolder.TIME.format(backup.head().taken()) + ".r" + store.version() + ".i" + store.index()
                 + BACKUP;
+    }
+
+    String prefix() {
+        return begin;
     }
 
     String clusters() {
         return begin + "clusters";
-    }
-
-    String temporary() {
-        return begin + UUID.randomUUID() + TEMPORARY;
-    }
-
-    String probe() {
-        return begin + UUID.randomUUID() + PROBE;
     }
 
     static String mark(String backup) {
@@ -100,18 +94,6 @@ final class BackupNames {
 
     boolean isImported(String name) {
         return isOurs(name) && name.endsWith(BACKUP) && parse(name).isEmpty();
-    }
-
-    boolean isTemporary(String name) {
-        return isOurs(name) && name.endsWith(TEMPORARY);
-    }
-
-    /** Returns whether only a node that is at work needs this one of the files in the folder. */
-    boolean isLeftover(String name, Set<String> there) {
-        if (isOurs(name) && name.endsWith(MARK)) {
-            return !there.contains(name.substring(0, name.length() - MARK.length()) + BACKUP);
-        }
-        return isTemporary(name) || (isOurs(name) && name.endsWith(PROBE));
     }
 
     /** Reads the name of a backup that a node wrote; empty for any other. */

@@ -2,7 +2,6 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -13,5 +12,5 @@ public interface BackupPlace {
     Optional<Instant> newest() throws IOException;
 
     /** Writes a backup, deletes those that are no longer kept, and returns its file. */
-    Path save(Backup backup) throws IOException;
+    String save(Backup backup) throws IOException;
 }

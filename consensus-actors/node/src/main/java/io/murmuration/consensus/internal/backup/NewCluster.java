@@ -10,6 +10,7 @@ import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.RevisionContinuation;
@@ -58,11 +59,12 @@ public final class NewCluster {
      * Creates the log of the store, with a single voter that runs this release. Sessions have
      * ended, and the numbers continue at this machine's wall clock.
      *
+     * @param quiet for which it grants nothing, unless its holders need longer
      * @return the revision with which it continues
      */
-    public long takeStore(GroupReplay replay, Store store, ReplicaAddress self, long term) {
+    public long takeStore(GroupReplay replay, Store store, ReplicaAddress self, long term, QuietTimes quiet) {
         RevisionContinuation now = new RevisionContinuation(
-                ChronoUnit.MICROS.between(Instant.EPOCH, Clock.systemUTC().instant()), false);
+                ChronoUnit.MICROS.between(Instant.EPOCH, Clock.systemUTC().instant()), false, quiet);
         FormerStore.Continued continued =
                 FormerStore.continued(replay, store, term, List.of(self.atLevel(FeatureLevel.NEWEST)), now);
         takeStore(self.replica(), continued.snapshot());

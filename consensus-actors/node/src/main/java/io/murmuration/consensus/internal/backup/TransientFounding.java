@@ -8,6 +8,7 @@ import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.RevisionContinuation;
@@ -25,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  * @param startMicros the wall clock of the proposer, in microseconds since 1970
  * @param backup from which the cluster continues; null for an empty store
  * @param isFinal whether the proposer found the backup final
+ * @param quiet for which the cluster grants nothing, unless the backup is final
  */
 public record TransientFounding(
         long clusterId,
         List<ReplicaAddress> founders,
         long startMicros,
         @Nullable Source backup,
-        boolean isFinal) {
+        boolean isFinal,
+        QuietTimes quiet) {
 
     /** The bytes of a backup, which are read more than once. */
     @FunctionalInterface
@@ -66,7 +69,7 @@ public record TransientFounding(
             read(backup, (group, content) -> {});
             others.addAll(load(backup, former, mostBytes));
         }
-        return former.continued(founders, new RevisionContinuation(startMicros, isFinal))
+        return former.continued(founders, new RevisionContinuation(startMicros, isFinal, quiet))
                 .snapshot();
     }
 

@@ -146,7 +146,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         Runnable callOff = parts.timing().after(RETRY, BackupActor::warnOfUnfinished);
         try {
             long beganNanos = parts.timing().nowNanos();
-            String file = parts.folder().save(backup).toString();
+            String file = parts.folder().save(backup);
             warnIfSlow(Duration.ofNanos(parts.timing().nowNanos() - beganNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
             dueNanos = parts.timing().nowNanos() + parts.every().toNanos();

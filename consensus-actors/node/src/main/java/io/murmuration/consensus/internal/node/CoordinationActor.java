@@ -47,6 +47,11 @@ import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
+import io.murmuration.consensus.bootstrap.GenerationNote;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.recovery.Survey;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -191,12 +196,14 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final EventLog eventLog = new EventLog(LOG);
 
     private String advertised = "";
+    private Fleet fleet = new Fleet("", List.of());
 
     /** Whether something changed since the last {@link #refresh}. */
     private boolean stale;
 
     private String failure = "";
     private String waitingFor = "";
+    private String ownWaiting = "";
     private List<String> endpoints = List.of();
 
     private CoordinationActor(
@@ -286,10 +293,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             NodeDirectory own = directory == null ? environment.directory() : directory;
             directory = own;
             own.usedBy(membership.settings().name());
-            if (settings.isTransient()) {
-                String cluster = membership.settings().swim().cluster();
-                TransientStorage storage = new TransientStorage(settings, cluster, own);
-                transientNode = new TransientNode(this, storage, getContext().getSystem());
+            if (settings.isTransient() && transientNode == null) {
+                transientNode = new TransientNode(this, settings, own, getContext().getSystem());
             }
             transport = environment.listening(
                     getContext().getExecutionContext(),
@@ -305,12 +310,18 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private void startBootstrap(MembershipView seen) {
         NodeDirectory own = directory;
         Transport open = transport;
+        ArbiterClient arbiter = arbiter();
         if (own == null
                 || open == null
                 || clusterBootstrap != null
                 || ending
-                || seen.member(seen.self()).isEmpty()) {
+                || seen.member(seen.self()).isEmpty()
+                || (arbiter != null && arbiter.holdsFiles())) {
             return;
+        }
+        if (GenerationNote.RESTORED.equals(own.note())) {
+            // No record decides about this cluster, now or after a change of the settings.
+            attempt(() -> own.note(null));
         }
         CoordinationSettings.Founders founders = settings.founders();
         BootstrapSettings bootstrapSettings =
@@ -321,12 +332,18 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (bootstrapSettings.expects() < founders.expect()) {
             LOG.info("this node only joins: initial-members does not name it: {}", founders.initialMembers());
         }
-        ReplicaHost.Home home = new ReplicaHost.Home(settings, client, environment, own, open, seen.self());
+        ReplicaHost.Home home = new ReplicaHost.Home(settings, client, environment, own, open, seen.self(), arbiter);
         replicaHost = new ReplicaHost(getContext(), home, this::publish);
         replicaHost.setLeaving(leaving);
+        if (arbiter != null && arbiter.takeBuilt()) {
+            replicaHost.founded();
+        }
+        // With a record, a node that has known a cluster may found the next one.
+        Standing standing =
+                arbiter != null && own.standing() instanceof Standing.Empty ? new Standing.Empty(true) : own.standing();
         SplittableRandom random = new SplittableRandom(seed());
         Bootstrap bootstrap = settings.isTransient()
-                ? new TransientBootstrap(bootstrapSettings, own.standing(), random, this)
+                ? new TransientBootstrap(bootstrapSettings, standing, random, this)
                 : new ClusterBootstrap(bootstrapSettings, own.standing(), random, this);
         clusterBootstrap = bootstrap;
         long now = runtime.nowNanos();
@@ -476,8 +493,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             joinAsClient(seen, discoveredNodes);
         }
         Bootstrap running = clusterBootstrap;
-        Fleet fleet = settings.isTransient() ? Fleet.of(seen) : null;
-        if (fleet != null && running instanceof TransientBootstrap own) {
+        fleet = settings.isTransient() ? Fleet.of(seen) : fleet;
+        if (running instanceof TransientBootstrap own) {
+            ArbiterClient arbiter = arbiter();
+            if (arbiter != null) {
+                own.arbitrated(arbiter::isOver, arbiter.leavesFounding());
+            }
             own.members(fleet);
         }
         if (running != null && !ending) {
@@ -486,12 +507,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             deliverResults(now);
         }
         updateEndpoints(seen, discoveredNodes);
-        if (fleet != null) {
-            keepSpares(fleet);
+        if (settings.isTransient()) {
+            keepSpares();
         }
     }
 
-    private void keepSpares(Fleet fleet) {
+    private void keepSpares() {
         spareWaits = false;
         Joined member = joined;
         SpareReplica own = spare;
@@ -627,15 +648,19 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     @Override
     public void lookUpSeeds() {
         MembershipSettings.Discovery discovery = membership.settings().discovery();
+        ArbiterClient arbiter = arbiter();
         // A failure is logged by membership, and the bootstrap asks again.
         membership
                 .lookUpSeeds()
-                .thenAccept(seeds -> toBootstrap((own, now) -> {
+                .thenAccept(seeds -> {
                     // A discovery that finds nothing yet does not show that this node is alone.
                     if (!seeds.isEmpty() || !ConsensusPeers.hasSeeds(discovery, membership.view())) {
-                        own.listed(seeds, now);
+                        toBootstrap((own, now) -> own.listed(seeds, now));
+                        if (arbiter != null) {
+                            arbiter.listed(seeds);
+                        }
                     }
-                }));
+                });
     }
 
     @Override
@@ -694,6 +719,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
      */
     private void advertise() {
         ReplicaHost hosts = replicaHost;
+        ArbiterClient arbiter = arbiter();
         NodeAdvertisement given = nodeAdvertisement;
         if (given != null) {
             boolean active = hosts != null && hosts.isActive();
@@ -702,6 +728,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                     : given.withoutReplica();
             String text = published
                     .at(stage == Stage.STAYING && isUnfit() ? Stage.UNFIT : stage)
+                    .withArbiterMark(arbiter == null ? 0 : arbiter.mark())
                     .text();
             if (!text.equals(advertised)) {
                 advertised = text;
@@ -720,7 +747,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     @Override
-    public void waiting(String why) {
+    public void waiting(String own) {
+        ownWaiting = own;
+        ArbiterClient arbiter = arbiter();
+        String why = arbiter == null || arbiter.waiting().isEmpty() ? own : arbiter.waiting();
         if (!why.equals(waitingFor)) {
             waitingFor = why;
             eventLog.waiting(why, runtime.nowNanos());
@@ -753,6 +783,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             transport.identify(clusterId);
         }
         client.tell(new ClientActor.Identify(clusterId));
+        ArbiterClient arbiter = arbiter();
+        if (arbiter != null) {
+            arbiter.entered(clusterId);
+        }
         try {
             if (replicaId != 0) {
                 replicaHost().begin(clusterId, replicaId);
@@ -809,6 +843,69 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         } else {
             pendingGroups.addAll(replicaHost.abandon(closed));
         }
+    }
+
+    /** Stops the replicas, does something with the files, and may then enter any cluster. */
+    void leaveCluster(Runnable then) {
+        recovery.forget();
+        ownWaiting = "";
+        stopReplicas(then);
+    }
+
+    private @Nullable ArbiterClient arbiter() {
+        return transientNode == null ? null : transientNode.arbiter();
+    }
+
+    /** Returns the cluster of the node or of its files; 0 if there is none. */
+    long cluster() {
+        long ofFiles = directory().standing() instanceof Standing.Initialised files ? files.clusterId() : 0;
+        return joined == null ? ofFiles : joined.clusterId();
+    }
+
+    boolean isChangingFiles() {
+        return restarting || recovery.isBusy();
+    }
+
+    Fleet fleet() {
+        return fleet;
+    }
+
+    Survey survey() {
+        return recovery.survey();
+    }
+
+    ReplicaAddress address(long replica) {
+        String endpoint = Objects.requireNonNull(transport).endpoint();
+        return new ReplicaAddress(replica, membership.self().name(), endpoint, FeatureLevel.NEWEST);
+    }
+
+    void lookAround() {
+        recovery.surveyAgain();
+        lookUpSeeds();
+    }
+
+    void refreshSoon() {
+        execute(this::refresh);
+    }
+
+    /** The arbiter's client has taken an input. */
+    void arbitrated() {
+        if (failure.isEmpty() && !ending) {
+            waiting(ownWaiting);
+            advertise();
+            stale |= joined == null;
+        }
+    }
+
+    @Override
+    public String whyNotRecover() {
+        ArbiterClient arbiter = arbiter();
+        return arbiter == null ? "" : arbiter.whyNotRecover();
+    }
+
+    @Override
+    public QuietTimes quietTimes() {
+        return settings.quietTimes();
     }
 
     @Override
@@ -907,6 +1004,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         if (hosts != null) {
             hosts.on(command);
             advertise();
+            ArbiterClient arbiter = arbiter();
+            if (arbiter != null) {
+                arbiter.lookSoon();
+            }
             String outdated = hosts.outdated();
             if (!outdated.isEmpty()) {
                 pendingGroups.addAll(hosts.abandon(() -> rejoinAsNewReplica(outdated)));
@@ -973,6 +1074,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     private void closeTransport() {
+        ArbiterClient arbiter = arbiter();
+        if (arbiter != null) {
+            arbiter.stop();
+        }
         if (transport != null) {
             transport.close();
         }

@@ -72,6 +72,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import io.murmuration.consensus.group.ReplicaFacts;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +97,7 @@ final class ReplicaHost {
     private final GroupLogs logs;
     private final Transport transport;
     private final String node;
+    private final @Nullable ArbiterClient arbiter;
     private final Consumer<CoordinationEvent> publish;
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
     /** The groups of applications that are to run here, started or not. */
@@ -135,6 +138,7 @@ final class ReplicaHost {
      * What all replicas of a node share.
      *
      * @param node its name
+     * @param arbiter null if it has none
      */
     record Home(
             CoordinationSettings settings,
@@ -142,7 +146,8 @@ final class ReplicaHost {
             Premises environment,
             NodeDirectory directory,
             Transport transport,
-            String node) {}
+            String node,
+            @Nullable ArbiterClient arbiter) {}
 
     ReplicaHost(ActorContext<CoordinationActor.Command> context, Home home, Consumer<CoordinationEvent> publish) {
         this.context = context;
@@ -153,6 +158,7 @@ final class ReplicaHost {
         directory = home.directory();
         transport = home.transport();
         node = home.node();
+        arbiter = home.arbiter();
         decommissionRequests = new DecommissionRequests(context.getSelf(), transport);
         LogSettings log = settings.log();
         logs = new GroupLogs(directory, directory.isInHeap() ? log.inHeap() : log);
@@ -235,15 +241,7 @@ final class ReplicaHost {
         BackupActor.Parts parts = new BackupActor.Parts(
                 every,
                 settings.isTransient() ? settings.shutdown().timeout() : Duration.ZERO,
-                settings.isTransient()
-                        ? new TransientBackups(
-                                Path.of(wanted.dir()),
-                                Membership.get(context.getSystem())
-                                        .settings()
-                                        .swim()
-                                        .cluster(),
-                                wanted.keep())
-                        : new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
+                arbiter != null ? arbiter.backups() : new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
                 () -> BackupCollector.ask(new Kv(storeCalls()), self::tell, timing),
                 timing,
                 store,
@@ -324,6 +322,9 @@ final class ReplicaHost {
                 "group-" + name,
                 OwnDispatcher.mailboxOn(DispatcherSelector.sameAsParent()));
         context.watchWith(actor, new ActorStopped(name));
+        if (arbiter != null) {
+            actor.tell(new RaftActor.Obey(arbiter));
+        }
         HostedReplica each = new HostedReplica(name, opened.replicated(), replica, actor);
         replicas.put(GroupId.of(name), each);
         if (opened.replicated() == null || settings.isTransient()) {
@@ -634,7 +635,7 @@ final class ReplicaHost {
     }
 
     boolean hasBackups() {
-        return !settings.backups().dir().isEmpty();
+        return arbiter != null;
     }
 
     /** Returns the replica of a group; null if none runs here. */
@@ -874,6 +875,26 @@ final class ReplicaHost {
             rivals = others;
             replicas.values().forEach(this::tellLocated);
         }
+    }
+
+    void tellAll(RaftActor.Command command) {
+        replicas.values().forEach(each -> each.actor.tell(command));
+    }
+
+    /** Returns the facts of the replicas, the store's first; none unless that takes part. */
+    CompletionStage<List<ReplicaFacts>> inspect() {
+        HostedReplica store = hosted(Coordination.STORE);
+        List<CompletableFuture<ReplicaFacts>> answers = new ArrayList<>();
+        if (store != null && store.active && isRunning()) {
+            for (HostedReplica each : Stream.concat(Stream.of(store), groupsOfApplications().stream())
+                    .toList()) {
+                CompletableFuture<ReplicaFacts> answer = new CompletableFuture<>();
+                answers.add(answer);
+                each.actor.tell(new RaftActor.Inspect(answer));
+            }
+        }
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
     }
 
     /** Sends a message to the replica of the store, if there is one. */

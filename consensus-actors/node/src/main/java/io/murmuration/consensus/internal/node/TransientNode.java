@@ -2,16 +2,23 @@ package io.murmuration.consensus.internal.node;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.backup.TransientBackups;
+import io.murmuration.consensus.internal.backup.TransientBackups.Written;
+import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.transport.Aside;
+import io.murmuration.membership.Membership;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,24 +29,38 @@ import org.slf4j.LoggerFactory;
 final class TransientNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransientNode.class);
-    private static final Duration FOLDER_PATIENCE = Duration.ofSeconds(20);
 
     private final CoordinationActor node;
     private final TransientStorage storage;
     private final Executor aside;
-    private final SuccessorWatch successors;
+    private final @Nullable ArbiterClient arbiter;
     private String logged = "";
 
-    TransientNode(CoordinationActor node, TransientStorage storage, ActorSystem<?> system) {
+    /** @throws IllegalArgumentException if the settings name an arbiter that cannot be used */
+    TransientNode(CoordinationActor node, CoordinationSettings settings, NodeDirectory directory, ActorSystem<?> system) {
         this.node = node;
-        this.storage = storage;
         aside = system.dispatchers().lookup(Aside.WORK);
-        successors = new SuccessorWatch(node, storage, system);
-        storage.leaveFormerCluster(FOLDER_PATIENCE);
-        aside.execute(storage::checkFolder);
+        if (settings.arbiterUrl().isEmpty()) {
+            storage = new TransientStorage(settings, directory, null);
+            arbiter = null;
+        } else {
+            Arbiter place = Arbiters.open(settings.arbiterUrl(), system);
+            String cluster = Membership.get(system).settings().swim().cluster();
+            TransientBackups backups =
+                    new TransientBackups(place, cluster, settings.backups().keep());
+            storage = new TransientStorage(settings, directory, backups);
+            arbiter = new ArbiterClient(
+                    node, settings, new ArbiterClient.Places(place, backups, storage, directory), system);
+        }
     }
 
-    /** Reads what a cluster would begin with, and passes that to the bootstrap. */
+    /** Returns null if the node has no arbiter. */
+    @Nullable
+    ArbiterClient arbiter() {
+        return arbiter;
+    }
+
+    /** Reads what a cluster without a record would begin with, and passes that to the bootstrap. */
     void prepare(long request, long wallMicros) {
         aside.execute(() -> {
             try {
@@ -77,19 +98,10 @@ final class TransientNode {
         });
     }
 
-    /**
-     * Starts over as an empty node if another member says that the cluster is over. If this node
-     * finds that out itself, it says so and stops. Returns whether it does one of these.
-     */
+    /** Starts over as an empty node, and returns true, if another member says that the cluster is over. */
     boolean leavesEnded(Fleet fleet, long cluster, Runnable startOver) {
-        boolean ended = fleet.hasEnded(cluster);
-        if (!ended && !successors.isReplaced(cluster)) {
+        if (!fleet.hasEnded(cluster)) {
             return false;
-        }
-        successors.watchNone();
-        if (!ended) {
-            stopReplaced(cluster, startOver);
-            return true;
         }
         LOG.warn("the cluster has ended, so this node starts over: cluster={}", Long.toHexString(cluster));
         node.stopReplicas(() -> {
@@ -97,19 +109,6 @@ final class TransientNode {
             startOver.run();
         });
         return true;
-    }
-
-    /** The node stays a member, so that the others hear of the end. Its files stay, too. */
-    private void stopReplaced(long cluster, Runnable forget) {
-        node.leaves(Stage.ENDED);
-        node.stopReplicas(() -> {
-            forget.run();
-            node.fail(
-                    "",
-                    new IllegalStateException("cluster " + Long.toHexString(cluster) + " was replaced: the backup"
-                            + " folder names a newer one, and the seeds list none of its instances. Its writes since"
-                            + " the backup from which that one began are lost. Stop this instance"));
-        });
     }
 
     /** Deletes the files of a node that no group needs any more. */
@@ -124,9 +123,8 @@ final class TransientNode {
      * @param progress receives the numbers of bytes that the backup writes and reads back
      */
     void end(ReplicaHost hosts, Handover.Outcome outcome, LongConsumer progress, Runnable then) {
-        successors.watchNone();
         boolean isLast = outcome == Handover.Outcome.LAST;
-        if (outcome == Handover.Outcome.OUT || (!isLast && !storage.hasBackups())) {
+        if (outcome == Handover.Outcome.OUT || (!isLast && arbiter == null)) {
             then.run();
             return;
         }
@@ -146,14 +144,24 @@ final class TransientNode {
     }
 
     private void save(Backup last, boolean isLast, LongConsumer progress, Runnable then) {
+        Runnable ended = () -> {
+            node.leaves(Stage.ENDED);
+            then.run();
+        };
+        Runnable next = then;
         try {
-            if (!isLast) {
-                storage.rescue(last, progress);
-            } else if (storage.end(last, progress)) {
-                node.execute(() -> node.leaves(Stage.ENDED));
+            ArbiterClient own = arbiter;
+            Written written = own == null ? null : storage.save(last, isLast, progress);
+            if (own == null) {
+                storage.discard();
+                LOG.warn("the store ends with this instance, its last voter:"
+                        + " set murmuration.consensus.arbiter.url or backup.dir to keep it");
+                next = ended;
+            } else if (written != null && isLast) {
+                next = () -> own.close(written, last.revision(), isDone -> (isDone ? ended : then).run());
             }
         } finally {
-            node.execute(then);
+            node.execute(next);
         }
     }
 }

@@ -1,173 +1,111 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
+import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
+import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
-import io.murmuration.security.internal.Daemons;
+import io.murmuration.consensus.machine.QuietTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a transient node does with its directory and the backup folder when a cluster begins and
- * ends. All calls block.
+ * What a transient node does with its directory and its backups when a cluster begins and ends. All
+ * calls block.
  */
 final class TransientStorage {
+
+    /**
+     * A cluster that was built for a claim.
+     *
+     * @param backup from which it continues; null for a replica or an empty store
+     * @param loss where it comes from, if it may lack acknowledged writes; else empty
+     */
+    record Built(@Nullable Saved backup, String loss) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(TransientStorage.class);
 
     private final NodeDirectory directory;
     private final LogSettings log;
     private final long mostBytes;
+    private final QuietTimes ofSettings;
     private final @Nullable TransientBackups backups;
-    private volatile Optional<Best> best = Optional.empty();
-    /** The groups of applications in the best backup. */
-    private volatile int groups;
-    /** The cluster that had begun last when the best backup was chosen; null before that. */
-    private volatile @Nullable String latest;
 
-    TransientStorage(CoordinationSettings settings, String cluster, NodeDirectory directory) {
+    /** What {@link #origin} has found. */
+    private volatile Optional<Best> best = Optional.empty();
+
+    TransientStorage(CoordinationSettings settings, NodeDirectory directory, @Nullable TransientBackups backups) {
         this.directory = directory;
+        this.backups = backups;
         log = directory.isInHeap() ? settings.log().inHeap() : settings.log();
         mostBytes = settings.heap().ofReplica(true, directory.isInHeap()).mostBytes();
-        CoordinationSettings.Backups wanted = settings.backups();
-        backups = wanted.dir().isEmpty() ? null : new TransientBackups(Path.of(wanted.dir()), cluster, wanted.keep());
-    }
-
-    /**
-     * Sets the files of a crashed process aside if their cluster is over (T-8).
-     *
-     * @param patience after which the node says that it waits. It cannot go on without an answer,
-     *     because it might then serve beside the cluster that has replaced its own.
-     */
-    void leaveFormerCluster(Duration patience) {
-        TransientBackups folder = backups;
-        if (folder == null || !(directory.standing() instanceof Standing.Initialised former)) {
-            return;
-        }
-        FutureTask<Boolean> isOver = new FutureTask<>(() -> folder.isOver(former.clusterId()));
-        Daemons.start("murmuration-backup-folder", isOver);
-        String why;
-        try {
-            if (await(isOver, patience)) {
-                setAside("Cluster " + Long.toHexString(former.clusterId()) + " is over, as the backup folder says");
-            }
-            return;
-        } catch (ExecutionException e) {
-            why = e.getCause() instanceof IOException failed ? FileErrors.text(failed) : String.valueOf(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("the node was interrupted while it read the backup folder", e);
-        }
-        LOG.warn("the backup folder does not say whether this cluster is over: reason={}", why);
-    }
-
-    private static boolean await(FutureTask<Boolean> isOver, Duration patience)
-            throws InterruptedException, ExecutionException {
-        try {
-            return isOver.get(patience.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            LOG.warn(
-                    "this node waits for the backup folder to say whether its cluster is over: waited={} s",
-                    patience.toSeconds());
-            return isOver.get();
-        }
-    }
-
-    /**
-     * Returns whether the folder can be read, and says that a cluster began after this one. Records
-     * a cluster that was restored or came from volumes, so that it may learn that later.
-     */
-    boolean hasSuccessor(long cluster) {
-        if (backups == null) {
-            return false;
-        }
-        try {
-            backups.adopt(cluster);
-            return backups.hasSuccessor(cluster);
-        } catch (IOException e) {
-            // Backups report a broken folder.
-            LOG.debug("the backup folder does not say whether this cluster is over: reason={}", FileErrors.text(e));
-            return false;
-        }
-    }
-
-    /** Logs an error now, rather than when this node is the last voter. */
-    void checkFolder() {
-        try {
-            if (backups != null) {
-                backups.checkWritable();
-            }
-        } catch (IOException e) {
-            LOG.error("this node cannot write backups: reason={}", e.getMessage());
-        }
+        ofSettings = settings.quietTimes();
     }
 
     /** Makes this an empty node. A replica may have more than any backup, so it is not deleted. */
     void setAside(String why) {
-        if (directory.standing() instanceof Standing.Initialised) {
+        GenerationNote note = directory.note();
+        if (note != null && note.kind() == GenerationNote.Kind.UNCLAIMED) {
+            LOG.warn("a cluster that never served is given up: reason={}", why);
+        } else if (directory.standing() instanceof Standing.Initialised) {
             directory.setAside(why);
             LOG.warn("log set aside: reason={}", directory.setAsideBecause());
         }
         directory.discard();
     }
 
-    /** Writes a backup that is not final, of a replica that no other node has taken over. */
-    void rescue(Backup state, LongConsumer progress) {
-        try {
-            LOG.info(
-                    "backup written: file={} revision={}",
-                    Objects.requireNonNull(backups).save(state, progress),
-                    state.revision());
-        } catch (IOException e) {
-            LOG.error("backup failed: reason={}", FileErrors.text(e));
-        }
-    }
-
-    boolean hasBackups() {
-        return backups != null;
-    }
-
     /**
-     * Returns what a cluster would begin with.
+     * Returns what a cluster without a record would begin with.
      *
      * @throws IOException if the folder or its best backup cannot be used
      */
     Origin origin(long wallMicros) throws IOException {
-        if (backups != null) {
-            backups.checkWritable();
-            latest = backups.latest();
-            best = backups.best();
-            groups = best.isEmpty() ? 0 : tryOut(backups, best.get());
-        }
+        best = usable(null);
         return best.map(found -> new Origin(wallMicros, found.name(), found.isFinal()))
                 .orElse(new Origin(wallMicros, "", false));
     }
 
-    /** A founder that cannot load the backup must know that before it ends the former cluster. */
-    private int tryOut(TransientBackups folder, Best backup) throws IOException {
-        folder.checkFits(backup, mostBytes);
-        return TransientFounding.tryOut(() -> folder.open(backup.name()), mostBytes);
+    /** A node that cannot load the backup must know that before it ends the former cluster. */
+    private Optional<Best> usable(@Nullable ClusterRecord record) throws IOException {
+        TransientBackups all = backups;
+        Optional<Best> found = all == null ? Optional.empty() : all.best(record);
+        if (all != null && found.isPresent()) {
+            Best backup = found.get();
+            if (backup.bytes() > mostBytes) {
+                throw new IOException("the backup " + all.locate(backup.name()) + " has " + backup.bytes()
+                        + " bytes, and the heap of this process holds " + mostBytes
+                        + " at most: start the instances with a heap as large as that of the former ones");
+            }
+            int groups = TransientFounding.tryOut(() -> all.open(backup.name()), mostBytes);
+            // Logs that a crash has left had their room, and take it now.
+            if (directory.groups().isEmpty()) {
+                directory.refuseUnlessRoom(log, 1 + groups, backup.bytes());
+            }
+        }
+        return found;
     }
 
     /** Stores an acceptance in the place of an earlier one. */
@@ -178,15 +116,79 @@ final class TransientStorage {
         }
     }
 
-    /** Creates the logs of a founder. The proposer also restores the groups of applications. */
+    /** Creates the logs of a founder without a record. The proposer also restores other groups. */
     void found(Acceptance acceptance, String node) throws IOException {
+        whileOpen(() -> {
+            accept(acceptance);
+            Origin origin = Objects.requireNonNull(acceptance.origin());
+            began(acceptance.clusterId(), origin.backup());
+            createLogs(acceptance, node, origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings);
+            return logOrigin(origin, best, true);
+        });
+    }
+
+    /** Tells nodes of milestone 4 that a cluster has begun. */
+    void began(long cluster, String backup) throws IOException {
+        if (backups != null) {
+            if (!backup.isEmpty()) {
+                backups.foundedFrom(backup);
+            }
+            backups.clusters().began(cluster);
+        }
+    }
+
+    /** Replaces the files by those of a cluster whose only voter is this node. Logs are closed. */
+    Built build(Claim claim, ReplicaAddress self, long wallMicros) throws IOException {
+        return whileOpen(() -> claim.fromReplica() ? fromReplica(claim, self) : fromBackup(claim, self, wallMicros));
+    }
+
+    private Built fromReplica(Claim claim, ReplicaAddress self) {
+        GenerationNote before = directory.note();
+        directory.nextNote(claim.note());
         try {
-            directory.whileOpen(() -> {
+            ClusterRecovery.Recovered done =
+                    ClusterRecovery.recover(directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()));
+            GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
+            if (kind == GenerationNote.Kind.SEALED) {
+                return new Built(null, "");
+            }
+            String loss = kind == GenerationNote.Kind.RESTORED
+                    ? "what an admin has restored or recovered on " + self.node()
+                    : "the replica of " + self.node() + ", whose last entry was written at " + done.newest();
+            LOG.warn("a cluster is built that may lack the newest writes: from={} files={}", loss, done.keptIn());
+            return new Built(null, loss);
+        } finally {
+            directory.nextNote(GenerationNote.RESTORED);
+        }
+    }
+
+    private Built fromBackup(Claim claim, ReplicaAddress self, long wallMicros) throws IOException {
+        ClusterRecord former = claim.former();
+        Optional<Best> found = usable(former);
+        Origin origin = new Origin(
+                wallMicros,
+                found.map(Best::name).orElse(""),
+                found.filter(Best::isFinal).isPresent());
+        boolean isFirst = found.isEmpty() && (former == null || (former.isWhole() && former.backup() == null));
+        Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
+        setAside("This node has no more than the newest backup, from which it continues");
+        accept(alone);
+        directory.note(claim.note());
+        createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()));
+        return new Built(found.map(Best::saved).orElse(null), logOrigin(origin, found, isFirst));
+    }
+
+    private <T> T whileOpen(Callable<T> work) throws IOException {
+        try {
+            return directory.whileOpen(() -> {
                 try {
-                    createLogs(acceptance, node);
-                    return true;
+                    return work.call();
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
+                } catch (RuntimeException e) {
+                    throw e;
+                } catch (Exception e) {
+                    throw new IllegalStateException(e);
                 }
             });
         } catch (UncheckedIOException e) {
@@ -202,92 +204,84 @@ final class TransientStorage {
         });
     }
 
-    private void createLogs(Acceptance acceptance, String node) throws IOException {
+    private void createLogs(Acceptance acceptance, String node, QuietTimes quiet) throws IOException {
         Origin origin = Objects.requireNonNull(acceptance.origin());
         TransientBackups folder = origin.backup().isEmpty() ? null : backups;
         if (folder == null && !origin.backup().isEmpty()) {
             throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
-        }
-        accept(acceptance);
-        boolean proposes = acceptance.proposer().equals(node);
-        // The logs take long, and a former instance that returns meanwhile must see the record.
-        if (backups != null) {
-            record(backups, acceptance.clusterId(), origin.backup(), proposes);
         }
         new TransientFounding(
                         acceptance.clusterId(),
                         acceptance.replicas(),
                         origin.startMicros(),
                         folder == null ? null : () -> folder.open(origin.backup()),
-                        origin.isFinal())
-                .found(directory, log, acceptance.replicaOf(node), proposes, mostBytes);
-        logOrigin(origin);
+                        origin.isFinal(),
+                        quiet)
+                .found(
+                        directory,
+                        log,
+                        acceptance.replicaOf(node),
+                        acceptance.proposer().equals(node),
+                        mostBytes);
     }
 
-    /** The record ends the former cluster, so a founder that lacks room or is late writes none. */
-    private void record(TransientBackups folder, long cluster, String backup, boolean proposes) throws IOException {
-        // Logs that a crash has left had their room, and take it now.
-        if (directory.groups().isEmpty()) {
-            directory.refuseUnlessRoom(log, proposes ? 1 + groups : 1, backup.isEmpty() ? 0 : folder.sizeOf(backup));
-        }
-        String before = latest;
-        if (proposes && before != null && !folder.isNext(cluster, before)) {
-            throw new IOException("the backup folder says that another cluster began after this node had chosen its"
-                    + " backup. Stop this instance");
-        }
-        if (!backup.isEmpty()) {
-            folder.foundedFrom(backup);
-        }
-        folder.began(cluster);
-    }
-
-    private void logOrigin(Origin origin) {
-        if (origin.backup().isEmpty()) {
+    /** Returns where the cluster comes from, if it may lack acknowledged writes; else empty. */
+    private String logOrigin(Origin origin, Optional<Best> found, boolean isFirst) {
+        if (origin.backup().isEmpty() && isFirst) {
             LOG.info("cluster founded with an empty store: backups={}", backups == null ? "off" : "none found");
+            return "";
+        } else if (origin.backup().isEmpty()) {
+            LOG.warn("cluster founded with an empty store, so earlier writes are lost: backups=none found");
+            return "an empty store, as the former cluster has left no backup";
         } else if (origin.isFinal()) {
             LOG.info("cluster founded from a final backup: file={}", origin.backup());
-        } else {
-            Instant now = Instant.ofEpochMilli(origin.startMicros() / 1_000);
-            LOG.warn(
-                    "cluster founded from a backup that is not final, so later writes are lost: file={} age={}",
-                    origin.backup(),
-                    best.filter(found -> found.name().equals(origin.backup()))
-                            .map(found -> Duration.between(found.taken(), now).toSeconds() + " s")
-                            .orElse("unknown"));
+            return "";
+        }
+        Instant now = Instant.ofEpochMilli(origin.startMicros() / 1_000);
+        LOG.warn(
+                "cluster founded from a backup that is not final, so later writes are lost: file={} age={}",
+                origin.backup(),
+                found.filter(each -> each.name().equals(origin.backup()))
+                        .map(each -> Duration.between(each.taken(), now).toSeconds() + " s")
+                        .orElse("unknown"));
+        return "the backup " + origin.backup();
+    }
+
+    /** Stores the last backup of this node. Returns null if that has failed. */
+    @Nullable
+    Written save(Backup last, boolean isFinal, LongConsumer progress) {
+        if (isFinal) {
+            LOG.info("writing the final backup, which is lost if this process ends first: revision={}", last.revision());
+        }
+        try {
+            TransientBackups all = Objects.requireNonNull(backups);
+            Written written = all.save(last, progress);
+            if (!isFinal) {
+                LOG.info("backup written: file={} revision={}", all.locate(written.saved().file()), last.revision());
+            }
+            return written;
+        } catch (IOException e) {
+            LOG.error(
+                    "{}backup failed, so the store stays in {}: reason={}",
+                    isFinal ? "final " : "",
+                    directory.place(),
+                    FileErrors.text(e));
+            return null;
         }
     }
 
-    /**
-     * Ends the cluster of its last voter, whose logs are closed. The backup becomes final only when
-     * the directory can no longer serve.
-     *
-     * @return false if the backup was not written: the directory then keeps the store
-     */
-    boolean end(Backup last, LongConsumer progress) {
-        TransientBackups folder = backups;
-        if (folder == null) {
-            directory.discard();
-            LOG.warn("the store ends with this instance, its last voter:"
-                    + " set murmuration.consensus.backup.dir to keep it");
-            return true;
-        }
-        LOG.info("writing the final backup, which is lost if this process ends first: revision={}", last.revision());
-        Path file;
-        try {
-            file = folder.save(last, progress);
-        } catch (IOException e) {
-            LOG.error(
-                    "final backup failed, so the store stays in {}: reason={}", directory.place(), FileErrors.text(e));
-            return false;
-        }
+    /** Ends a cluster without a record. Its backup is final once the directory cannot serve. */
+    void endUnrecorded(Written last) {
+        TransientBackups folder = Objects.requireNonNull(backups);
         directory.discard();
         try {
-            folder.ended(last.head().clusterId());
-            folder.markFinal(file);
-            LOG.info("final backup written: file={} revision={}", file, last.revision());
+            folder.clusters().ended(last.saved().cluster());
+            folder.markFinal(last.saved().file());
         } catch (IOException e) {
-            LOG.warn("the last backup is whole, but not marked as final: file={} reason={}", file, FileErrors.text(e));
+            LOG.warn(
+                    "the last backup is whole, but not marked as final: file={} reason={}",
+                    last.saved().file(),
+                    FileErrors.text(e));
         }
-        return true;
     }
 }

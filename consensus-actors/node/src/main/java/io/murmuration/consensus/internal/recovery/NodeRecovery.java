@@ -25,6 +25,9 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.recovery.Survey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,6 +66,12 @@ public final class NodeRecovery {
          * that throws, the node takes no more part in consensus.
          */
         void stopReplicas(Runnable then);
+
+        /** Returns why the record in the arbiter forbids a recovery now; empty if it does not. */
+        String whyNotRecover();
+
+        /** Returns for how long holders rely on what they get with the node's settings. */
+        QuietTimes quietTimes();
 
         /** Continues as after a start, in that cluster, from what the directory says now. */
         void startOver(long clusterId);
@@ -105,6 +114,18 @@ public final class NodeRecovery {
     /** Returns whether the node must leave its directory alone, until {@link Node#startOver}. */
     public boolean isBusy() {
         return busy;
+    }
+
+    /** Returns what the replicas of the node's cluster have answered last. */
+    public Survey survey() {
+        return watch == null ? new Survey(List.of()) : watch.last();
+    }
+
+    /** Asks them again. */
+    public void surveyAgain() {
+        if (watch != null) {
+            watch.changed();
+        }
     }
 
     /** Takes note of an event of the node. */
@@ -362,6 +383,9 @@ public final class NodeRecovery {
         }
         return switch (request.step()) {
             case CHOOSE -> {
+                if (!node.whyNotRecover().isEmpty()) {
+                    yield refusal(request, Reason.CHANGE_REFUSED, node.whyNotRecover());
+                }
                 long drawn = ClusterIdLineage.successorOf(
                         cluster, Surroundings.of(system).seeds().getAsLong());
                 long named = participation.choose(drawn, now);
@@ -389,6 +413,7 @@ public final class NodeRecovery {
         String name = name();
         NodeDirectory directory = Objects.requireNonNull(node.openDirectory());
         String endpoint = Objects.requireNonNull(node.openTransport()).endpoint();
+        QuietTimes quiet = node.quietTimes();
         LOG.warn("recovering from the log of this node: cluster={} next={}", hex(former), hex(next));
         leave();
         busy = true;
@@ -396,7 +421,7 @@ public final class NodeRecovery {
         Executor aside = system.dispatchers().lookup(Aside.WORK);
         node.stopReplicas(() -> aside.execute(() -> {
             try {
-                log(ClusterRecovery.recover(directory, next, name, endpoint));
+                log(ClusterRecovery.recover(directory, next, new ReplicaAddress(1, name, endpoint), quiet));
                 node.execute(() -> startOver(next));
             } catch (RuntimeException e) {
                 LOG.error("recovery failed: reason={}", e.getMessage());

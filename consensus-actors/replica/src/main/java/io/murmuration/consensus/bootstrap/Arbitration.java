@@ -1,0 +1,783 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.MILLI;
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.ClusterRecord.State;
+import io.murmuration.consensus.bootstrap.ClusterRecord.Survivor;
+import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
+import io.murmuration.consensus.recovery.Survey;
+import io.murmuration.membership.member.Address;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one transient node does with the record in its arbiter. A cluster comes to exist only by a
+ * compare-and-set on that record, and serves only while the record permits it. {@code
+ * docs/internals/bootstrap.md} has the numbered rules.
+ *
+ * <p>Pure and single-threaded; times are monotonic nanoseconds that may overflow.
+ */
+public final class Arbitration implements Permit {
+
+    /** The actions of the node. None calls back before it returns. */
+    public interface Effects {
+
+        /** Reads the record; answered by {@link #found} or {@link #failed}. */
+        void read();
+
+        /** Answered by {@link #swapped} or {@link #failed}. */
+        void swap(@Nullable String version, byte[] record);
+
+        /** Writes something else to the arbiter; answered by {@link #tested} or {@link #failed}. */
+        void test();
+
+        /** Looks the seeds up for {@link #listed}, as a bootstrap does, and asks the replicas for their status. */
+        void lookAround();
+
+        /** Stores the note durably. Returns false if that has failed. */
+        boolean note(GenerationNote note);
+
+        /** Has the replica of a group vote for itself in a new term. */
+        void seal(String group);
+
+        void takeOver(String group, long term);
+
+        /** Stops the replicas and builds a cluster; answered by {@link #built} or {@link #notBuilt}. */
+        void build(Claim claim);
+
+        /** The node may go on with what its directory has now. */
+        void start();
+
+        /** Stops the replicas, sets the files aside, and starts over as an empty node. */
+        void superseded(String why);
+
+        /** Stops the replicas for good, and changes no file. */
+        void stop(String why);
+
+        /** The record names this backup, or there is no record that could. */
+        void recorded(Saved backup);
+
+        /** {@link #close} has ended: with a closed record, or in vain. */
+        void closed(boolean isDone);
+    }
+
+    /**
+     * The settings of a node.
+     *
+     * @param place a hash of where the arbiter is
+     * @param leaseMillis 0 for none
+     * @param firstVoters that a cluster from a backup needs before it takes commands
+     * @param returnNanos for which a claim that may lose writes waits for missing voters
+     * @param settleNanos for which the seeds must be empty before the first cluster is founded
+     */
+    public record Settings(
+            int place, long leaseMillis, int expect, int firstVoters, long returnNanos, long settleNanos) {}
+
+    /**
+     * What the node knows at a moment.
+     *
+     * @param cluster to which it belongs; 0 for none
+     * @param replicas that run on it, the store's first
+     * @param survey the last answers of the store's replicas
+     */
+    public record Situation(long cluster, List<ReplicaFacts> replicas, Fleet fleet, Survey survey) {
+
+        @Nullable
+        ReplicaFacts store() {
+            return replicas.isEmpty() ? null : replicas.get(0);
+        }
+
+        long lastIndex() {
+            ReplicaFacts store = store();
+            return store == null ? 0 : store.lastIndex();
+        }
+    }
+
+    /**
+     * A cluster to build, whose only voter is this node.
+     *
+     * @param note is stored with its logs
+     * @param former the record that it follows; null if there is none
+     * @param fromReplica whether it continues the node's own replica, or else the best backup
+     * @param quiet for which it grants nothing, unless its state has every write
+     */
+    public record Claim(GenerationNote note, @Nullable ClusterRecord former, boolean fromReplica, QuietTimes quiet) {}
+
+    /** How far a node is. */
+    public enum Phase {
+        /** It has files, and does not know yet whether their cluster is current. */
+        STARTING,
+        /** It has no cluster: it joins one, or waits for a ground to claim. */
+        FOUNDING,
+        SERVING,
+        /** It has a restored cluster, and waits until the former one cannot serve. */
+        RESTORED,
+        BUILDING,
+        CLAIMING,
+        /** It was the last voter, and closes the record. */
+        CLOSING,
+        STOPPED
+    }
+
+    private static final long RENEW_NANOS = 5 * SECOND;
+
+    /** One of two voters misses the other after this time. */
+    private static final long MISSING_NANOS = 2 * SECOND;
+
+    private static final long BUILD_AGAIN_NANOS = 5 * SECOND;
+    private static final int CLOSING_TRIES = 10;
+
+    private final Settings settings;
+    private final RandomGenerator random;
+    private final Effects effects;
+    private final RecordCalls calls;
+    private final Grounds grounds;
+
+    /** Since when each group of two voters has had no leader. */
+    private final SortedMap<String, Long> missing = new TreeMap<>();
+
+    private Phase phase;
+    private Situation seen;
+    private @Nullable GenerationNote note;
+    private @Nullable List<Address> seeds;
+    private @Nullable Renewal renewal;
+
+    /** The record that this node swaps in while it claims. */
+    private @Nullable ClusterRecord claimed;
+
+    /** A backup of this node that the record does not name yet. */
+    private @Nullable Saved unrecorded;
+
+    /** Whether another member has found a record in the same place, where this node finds none. */
+    private boolean othersHaveRecord;
+
+    private long lookAroundNanos;
+    private long testNanos;
+    private long buildNanos;
+    private int closingTries;
+    private String notBuilt = "";
+    private String waiting = "";
+
+    /** @param cluster of the node's files; 0 if it has none */
+    public Arbitration(
+            Settings settings, long cluster, @Nullable GenerationNote note, RandomGenerator random, Start start) {
+        this.settings = settings;
+        this.random = random;
+        this.note = cluster == 0 ? null : note;
+        effects = start.effects();
+        calls = new RecordCalls(effects, random, start.nowNanos());
+        grounds = new Grounds(settings, calls);
+        seen = new Situation(cluster, List.of(), new Fleet("", List.of()), new Survey(List.of()));
+        phase = cluster == 0 ? Phase.FOUNDING : Phase.STARTING;
+        lookAroundNanos = start.nowNanos();
+        testNanos = start.nowNanos();
+        buildNanos = start.nowNanos();
+    }
+
+    /** Where and when a node starts. */
+    public record Start(Effects effects, long nowNanos) {}
+
+    public Phase phase() {
+        return phase;
+    }
+
+    /** Returns whether the node must neither start a replica nor join a cluster. */
+    public boolean holdsFiles() {
+        return phase != Phase.FOUNDING && phase != Phase.SERVING;
+    }
+
+    /** Returns the record as last found; null if it is missing or unknown. */
+    public @Nullable ClusterRecord record() {
+        return calls.record();
+    }
+
+    /** Returns whether the record says that a cluster never serves again. */
+    public boolean isOver(long cluster) {
+        ClusterRecord record = calls.record();
+        return record != null && record.isOver(cluster);
+    }
+
+    /** Returns whether this node leaves the founding to the way of older ones, which it sees. */
+    public boolean leavesFounding() {
+        return calls.isKnown() && calls.record() == null && Grounds.hasOlder(seen.fleet());
+    }
+
+    public @Nullable GenerationNote note() {
+        return note;
+    }
+
+    /** Returns why this node is not ready; empty if the record is no reason for that. */
+    public String waiting() {
+        return waiting;
+    }
+
+    /** Returns what an operator has to mend; empty if the arbiter works for this cluster. */
+    public String problem() {
+        ClusterRecord record = calls.record();
+        if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isKnown() || isCurrent()) {
+            return calls.problem();
+        } else if (record == null) {
+            return hadRecord() ? "its record is missing: mount the folder, or replace the instances one by one" : "";
+        }
+        return note != null
+                ? "its record has gone back to generation " + record.generation
+                : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one: give deployments"
+                        + " that share an arbiter different cluster names";
+    }
+
+    /** Returns where this cluster comes from, if it may lack acknowledged writes; else empty. */
+    public String loss() {
+        ClusterRecord record = calls.record();
+        return record != null && isCurrent() ? record.loss : "";
+    }
+
+    /** Returns what two instances have in common if they have read the same record; else 0. */
+    public long mark() {
+        ClusterRecord record = calls.record();
+        return record == null || !isCurrent() ? 0 : placeMark() << 16 | (Long.hashCode(record.store) & 0xffff);
+    }
+
+    private long placeMark() {
+        return 1 + (settings.place() & 0x7fff);
+    }
+
+    private boolean hadRecord() {
+        return note != null || othersHaveRecord;
+    }
+
+    private boolean isCurrent() {
+        ClusterRecord record = calls.record();
+        return record != null && record.cluster == seen.cluster() && record.state != State.CLOSED;
+    }
+
+    /** Returns why a person's recovery has to wait; empty if it may begin. */
+    public String whyNotRecover() {
+        ClusterRecord record = calls.record();
+        if (!problem().isEmpty()) {
+            return "a recovery needs the arbiter: " + problem();
+        }
+        return record == null || calls.unchangedNanos() >= record.waitMillis * MILLI
+                ? ""
+                : "a leader has renewed the record within the last " + record.waitMillis / 1_000 + " s, so the cluster"
+                        + " may still run: repeat the command after that time";
+    }
+
+    @Override
+    public String whyNotServe(long now) {
+        ClusterRecord record = calls.record();
+        if (phase != Phase.SERVING) {
+            return "this node's cluster is not the current one";
+        } else if (calls.permits(seen.cluster(), now)) {
+            return "";
+        }
+        boolean isLeased = settings.leaseMillis() > 0 || (record != null && record.leaseMillis > 0);
+        if ((isUnrecorded() && !calls.isStale(2 * RENEW_NANOS, now)) || (!isLeased && calls.isExcused(now))) {
+            return "";
+        }
+        return "the store pauses until its leader has renewed the record in the arbiter"
+                + (problem().isEmpty() ? "" : ": " + problem());
+    }
+
+    @Override
+    public int votersForCommands() {
+        ClusterRecord record = calls.record();
+        return record != null && isCurrent() && record.state == State.FORMING ? Integer.MAX_VALUE : 0;
+    }
+
+    @Override
+    public boolean mayGrant(QuietTimes reliance, long now) {
+        ClusterRecord record = calls.record();
+        Renewal own = renewal;
+        boolean isRecorded = own != null && own.covers(reliance);
+        if (isRecorded || QuietTimes.LEAST.covers(reliance) || isUnrecorded()) {
+            return true;
+        }
+        boolean isLeased = settings.leaseMillis() > 0 || (record != null && record.leaseMillis > 0);
+        return !isLeased && !problem().isEmpty();
+    }
+
+    /** Returns whether to call {@link #look} again within 100 ms; otherwise 500 ms are enough. */
+    public boolean isUnsettled() {
+        return phase != Phase.SERVING || !missing.isEmpty() || votersForCommands() > 0;
+    }
+
+    /** Takes what the node knows now, and does what is due. */
+    public void look(Situation situation, long now) {
+        if (!holdsFiles()) {
+            if (situation.cluster() != seen.cluster()) {
+                note = note != null && note.cluster() == situation.cluster() ? note : null;
+                othersHaveRecord = false;
+            }
+            seen = situation;
+            phase = situation.cluster() == 0 ? Phase.FOUNDING : Phase.SERVING;
+            othersHaveRecord |= situation.fleet().instances().stream()
+                    .anyMatch(each -> each.advertisement().clusterId() == situation.cluster()
+                            && each.advertisement().arbiterMark() >>> 16 == placeMark());
+        } else {
+            seen = new Situation(seen.cluster(), List.of(), situation.fleet(), situation.survey());
+        }
+        calls.look(now);
+        proceed(now);
+    }
+
+    /** The node has entered a cluster. Its replicas ask for their permit from now on. */
+    public void entered(long cluster, long now) {
+        look(new Situation(cluster, List.of(), seen.fleet(), new Survey(List.of())), now);
+    }
+
+    /** The seeds list these addresses now; none if this node has no seeds. */
+    public void listed(List<Address> addresses, long now) {
+        seeds = List.copyOf(addresses);
+        proceed(now);
+    }
+
+    /** The arbiter has this record, or none. */
+    public void found(@Nullable String version, @Nullable ClusterRecord record, long now) {
+        calls.found(version, record, now);
+        proceed(now);
+    }
+
+    /** The swap is done, with this version; or refused, with none. */
+    public void swapped(@Nullable String version, long now) {
+        ClusterRecord written = calls.swapped(version, now);
+        if (written != null && renewal != null) {
+            renewal.written(written, now);
+        }
+        proceed(now);
+    }
+
+    public void tested(long now) {
+        calls.tested(now);
+        proceed(now);
+    }
+
+    /** A call has failed. A swap may still land. */
+    public void failed(String why, long now) {
+        calls.failed(why, now);
+        closingTries++;
+        proceed(now);
+    }
+
+    /** Returns why no further backup should be written; empty if one may. */
+    public String whyNoBackup() {
+        return unrecorded == null || problem().isEmpty() ? "" : "the arbiter has not taken the last one: " + problem();
+    }
+
+    /** This node has stored a backup. */
+    public void saved(Saved backup, long now) {
+        unrecorded = backup;
+        proceed(now);
+    }
+
+    /** Returns whether {@link #close} can end the cluster. An older one has no record. */
+    public boolean canClose() {
+        return phase == Phase.SERVING && isCurrent();
+    }
+
+    /** This node was the last voter. It has stopped its replicas, and stored a backup. */
+    public void close(Saved backup, long now) {
+        phase = Phase.CLOSING;
+        unrecorded = backup;
+        closingTries = 0;
+        if (store(GenerationNote.of(Kind.SEALED, Objects.requireNonNull(calls.record())))) {
+            proceed(now);
+        } else {
+            endClosing(false);
+        }
+    }
+
+    /** Returns whether no record has ever named this cluster, which is then older than the record. */
+    public boolean isUnrecorded() {
+        return calls.isKnown() && !hadRecord() && !isCurrent();
+    }
+
+    /** The files with which the node has started are outdated, though no record says so. */
+    public void outdated(String why) {
+        startOver(why);
+    }
+
+    /** The node stops. */
+    public void stop() {
+        phase = Phase.STOPPED;
+    }
+
+    /** A person has recovered this cluster from the node's replica. */
+    public void restored(long cluster, long now) {
+        note = GenerationNote.RESTORED;
+        seen = new Situation(cluster, List.of(), seen.fleet(), seen.survey());
+        phase = Phase.RESTORED;
+        proceed(now);
+    }
+
+    /**
+     * The logs of the claim are durable.
+     *
+     * @param backup from which the cluster continues; null for a replica or an empty store
+     * @param loss where it comes from, if it may lack acknowledged writes; else empty
+     */
+    public void built(@Nullable Saved backup, String loss, long now) {
+        ClusterRecord next = Objects.requireNonNull(claimed);
+        if (phase == Phase.BUILDING) {
+            next.loss = loss;
+            next.backup = backup == null ? next.backup : backup;
+            next.isWhole = next.state == State.FORMING && loss.isEmpty();
+            seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
+            notBuilt = "";
+            phase = Phase.CLAIMING;
+            proceed(now);
+        }
+    }
+
+    /**
+     * The claim was not built. The node tries again, and others may claim meanwhile.
+     *
+     * @param cluster that the directory has now, with this note; 0 for none
+     */
+    public void notBuilt(String why, long cluster, @Nullable GenerationNote left, long now) {
+        if (phase == Phase.BUILDING) {
+            notBuilt = why;
+            buildNanos = now + BUILD_AGAIN_NANOS;
+            claimed = null;
+            note = cluster == 0 ? null : left;
+            seen = new Situation(cluster, List.of(), seen.fleet(), seen.survey());
+            phase = Phase.STARTING;
+            proceed(now);
+        }
+    }
+
+    private void proceed(long now) {
+        if (phase == Phase.STARTING) {
+            start();
+        }
+        waiting =
+                switch (phase) {
+                    case STARTING -> "this node asks the arbiter whether its files are current";
+                    case FOUNDING -> seek(now);
+                    case SERVING -> serve(now);
+                    case RESTORED -> awaitFormer(now);
+                    case BUILDING -> "this node founds a cluster";
+                    case CLAIMING -> claim(now);
+                    case CLOSING -> closeRecord(now);
+                    case STOPPED -> "";
+                };
+        boolean reads = phase != Phase.STOPPED && phase != Phase.BUILDING;
+        if (reads && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
+            calls.read(now);
+        }
+    }
+
+    private long intervalNanos() {
+        ClusterRecord record = calls.record();
+        ReplicaFacts store = seen.store();
+        boolean hearsLeader = store == null ? seen.survey().hasLeader() : store.hearsLeader();
+        long usual = record == null ? RENEW_NANOS : Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
+        if (phase == Phase.SERVING && hearsLeader && votersForCommands() == 0) {
+            return usual;
+        }
+        return Math.min(usual, votersForCommands() > 0 ? SECOND / 5 : SECOND);
+    }
+
+    /** An outage stops no restart, unless the files need the record to be of any use. */
+    private void start() {
+        Kind kind = note == null ? Kind.RECORDED : note.kind();
+        if (seen.cluster() == 0) {
+            phase = Phase.FOUNDING;
+            effects.start();
+        } else if (kind == Kind.UNCLAIMED) {
+            phase = Phase.CLAIMING;
+        } else if (kind != Kind.RECORDED) {
+            phase = Phase.RESTORED;
+        } else if ((calls.isKnown() || !calls.problem().isEmpty()) && !isReplaced()) {
+            phase = Phase.SERVING;
+            effects.start();
+        }
+    }
+
+    /** Leaves the cluster of this node if the record names another. Returns whether it does. */
+    private boolean isReplaced() {
+        ClusterRecord record = calls.record();
+        GenerationNote own = note;
+        long cluster = seen.cluster();
+        if (record == null || isCurrent()) {
+            return false;
+        }
+        String named = "cluster " + Long.toHexString(cluster);
+        if (own != null && own.store() != record.store) {
+            phase = Phase.STOPPED;
+            effects.stop(named + " has stopped, because the arbiter now has the record of another store, as when a"
+                    + " folder is mounted late. Nothing was deleted. Stop this instance, and start a new one");
+            return true;
+        } else if (record.isOver(cluster) || (own != null && own.generation() <= record.generation)) {
+            startOver(record.cluster == cluster
+                    ? "Cluster " + Long.toHexString(cluster) + " has ended, as its record says"
+                    : "Cluster " + Long.toHexString(cluster) + " was replaced by " + Long.toHexString(record.cluster));
+            return true;
+        }
+        return false;
+    }
+
+    private void startOver(String why) {
+        phase = Phase.FOUNDING;
+        note = null;
+        claimed = null;
+        renewal = null;
+        unrecorded = null;
+        missing.clear();
+        seen = new Situation(0, List.of(), seen.fleet(), new Survey(List.of()));
+        effects.superseded(why);
+    }
+
+    private String serve(long now) {
+        if (isReplaced()) {
+            return "";
+        }
+        ClusterRecord record = calls.record();
+        if (record != null && isCurrent() && note == null) {
+            store(GenerationNote.of(Kind.RECORDED, record));
+        }
+        Saved saved = unrecorded;
+        if (saved != null && (record == null ? isUnrecorded() : saved.equals(record.backup))) {
+            unrecorded = null;
+            effects.recorded(saved);
+        }
+        ReplicaFacts store = seen.store();
+        if (store != null && store.leads()) {
+            renew(store, now);
+        } else {
+            renewal = null;
+        }
+        if (record != null && isCurrent()) {
+            survive(record, now);
+            boolean isSilent = calls.unchangedNanos() > 0 || !calls.problem().isEmpty();
+            if (isSilent && (store == null || !store.hearsLeader())) {
+                lookAround(now);
+                String why = seen.survey().hasMajority() ? "" : seek(now);
+                // Without a lease, the usual report of a lost majority says what to do.
+                if (phase != Phase.SERVING || (record.leaseMillis > 0 && calls.unchangedNanos() > 2 * RENEW_NANOS)) {
+                    return why;
+                }
+            }
+            if (record.state == State.FORMING) {
+                return "the new cluster takes no writes before it has " + settings.firstVoters() + " voters";
+            }
+        }
+        return problem().isEmpty() ? "" : whyNotServe(now);
+    }
+
+    private void lookAround(long now) {
+        if (now - lookAroundNanos >= 0) {
+            lookAroundNanos = now + SECOND;
+            effects.lookAround();
+        }
+    }
+
+    private boolean store(GenerationNote next) {
+        boolean isStored = effects.note(next);
+        note = isStored ? next : note;
+        return isStored;
+    }
+
+    private void renew(ReplicaFacts store, long now) {
+        Renewal own = renewal == null || renewal.term() != store.term() ? new Renewal(settings, store.term(), now) : renewal;
+        renewal = own;
+        ClusterRecord record = isCurrent() ? calls.record() : adopted(store);
+        if (record == null || record.term > store.term() || !calls.mayCall(now) || calls.isStale(2 * RENEW_NANOS, now)) {
+            return;
+        }
+        // A swap finds out as much as a read, so it takes the place of one.
+        long interval = Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
+        if (own.isUrgent(record, store) || unrecorded != null || own.isDue(interval - interval / 8, now)) {
+            calls.swap(own.next(record, store, seen.fleet(), unrecorded, now), now);
+        }
+    }
+
+    /** Returns the record in which a running cluster enters itself; null if it may not. */
+    private @Nullable ClusterRecord adopted(ReplicaFacts store) {
+        ClusterRecord record = calls.record();
+        GenerationNote own = note;
+        boolean hasGoneBack = record != null && own != null;
+        boolean isFree = calls.isKnown() && (record == null ? !hadRecord() : record.state == State.CLOSED);
+        if (store.level() < FeatureLevel.ARBITER || !(hasGoneBack || isFree)) {
+            return null;
+        }
+        ClusterRecord next = ClusterRecord.after(record, seen.cluster());
+        next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
+        return next;
+    }
+
+    /** The arbiter gives its vote to one of two voters. */
+    private void survive(ClusterRecord record, long now) {
+        List<ReplicaFacts> alone = seen.replicas().stream()
+                .filter(each -> each.isOneOfTwo() && !each.hearsLeader())
+                .toList();
+        missing.keySet().retainAll(alone.stream().map(ReplicaFacts::group).toList());
+        for (ReplicaFacts each : alone) {
+            long since = missing.computeIfAbsent(each.group(), group -> now);
+            Survivor last = record.survivors.get(each.group());
+            Survivor own = new Survivor(each.replica(), each.term());
+            // A log without an entry of that term may lack what the last survivor has committed.
+            boolean mayAsk = last == null || last.replica() == each.replica() || each.lastTerm() >= last.term();
+            if (each.isSealed() && own.equals(last)) {
+                effects.takeOver(each.group(), each.term());
+            } else if (!mayAsk || now - since < MISSING_NANOS || !calls.mayCall(now)) {
+                continue;
+            } else if (calls.isStale(SECOND, now)) {
+                calls.read(now);
+            } else if (!each.isSealed() || (last != null && last.term() >= each.term())) {
+                effects.seal(each.group());
+            } else {
+                ClusterRecord next = record.copy();
+                next.survivors.put(each.group(), own);
+                calls.swap(next, now);
+            }
+        }
+    }
+
+    /** Looks for a ground to claim, and returns for what the node waits. */
+    private String seek(long now) {
+        testIfDue(now);
+        String why = grounds.whyNot(seen, seeds, now);
+        ClusterRecord record = calls.record();
+        if (why.isEmpty() && phase == Phase.FOUNDING && seesCluster(record)) {
+            return "this node joins a cluster";
+        } else if (why.isEmpty() && now - buildNanos >= 0 && calls.mayCall(now) && !calls.isStale(2 * SECOND, now)) {
+            ReplicaFacts own = seen.store();
+            build(own != null && record != null && record.state == State.OPEN && isAhead(own, record.backup), false);
+            return "this node founds a cluster";
+        }
+        return why.isEmpty() ? whyNotBuilt() : why;
+    }
+
+    private String whyNotBuilt() {
+        return notBuilt.isEmpty() ? "this node prepares to found a cluster" : "no cluster is founded: " + notBuilt;
+    }
+
+    private boolean seesCluster(@Nullable ClusterRecord record) {
+        return seen.fleet().instances().stream()
+                .map(each -> each.advertisement().clusterId())
+                .anyMatch(other -> other != 0
+                        && (record == null || !record.isOver(other))
+                        && seen.fleet().hasReplicaOf(other)
+                        && !seen.fleet().hasEnded(other));
+    }
+
+    /** An arbiter that takes no writes makes a living leader look dead. */
+    private void testIfDue(long now) {
+        if (now - testNanos >= 0 && calls.mayCall(now) && calls.isKnown()) {
+            testNanos = now + 2 * SECOND;
+            calls.test(now);
+        }
+    }
+
+    private boolean isAhead(ReplicaFacts own, @Nullable Saved backup) {
+        if (backup == null || backup.cluster() != seen.cluster()) {
+            return own.lastIndex() > 0;
+        }
+        return own.lastTerm() != backup.term() ? own.lastTerm() > backup.term() : own.lastIndex() >= backup.index();
+    }
+
+    private void build(boolean fromReplica, boolean keepsId) {
+        ClusterRecord former = calls.record();
+        long drawn = random.nextLong(1, Long.MAX_VALUE);
+        // Clients follow a cluster whose id continues that of their own.
+        long continued = former == null ? drawn : ClusterIdLineage.successorOf(former.cluster, drawn);
+        ClusterRecord next = first(former, keepsId ? seen.cluster() : fromReplica ? continued : drawn);
+        next.state = fromReplica ? State.OPEN : State.FORMING;
+        claimed = next;
+        note = new GenerationNote(
+                Kind.UNCLAIMED, next.store, next.generation, next.cluster, Objects.toString(calls.version(), ""));
+        phase = Phase.BUILDING;
+        renewal = null;
+        missing.clear();
+        effects.build(new Claim(note, former, fromReplica, next.quiet));
+    }
+
+    private ClusterRecord first(@Nullable ClusterRecord former, long cluster) {
+        ClusterRecord next = ClusterRecord.after(former, cluster);
+        next.leaseMillis = settings.leaseMillis();
+        next.waitMillis = next.permitMillis();
+        next.quiet = next.quiet.max(QuietTimes.LEAST);
+        return next;
+    }
+
+    /** Swaps the cluster in that this node has built, or finds that another has won. */
+    private String claim(long now) {
+        GenerationNote own = Objects.requireNonNull(note);
+        ClusterRecord record = calls.record();
+        if (calls.isStale(RENEW_NANOS, now)) {
+            return "this node has built a cluster, and waits for the arbiter: " + calls.problem();
+        } else if (record != null && isCurrent()) {
+            claimed = null;
+            store(GenerationNote.of(Kind.RECORDED, record));
+            phase = Phase.SERVING;
+            effects.start();
+            return "";
+        } else if (record == null && !own.version().isEmpty()) {
+            return "this node has built a cluster, and waits for the arbiter: its record is missing";
+        } else if (!own.version().equals(Objects.toString(calls.version(), ""))) {
+            startOver("The record has changed while this node built cluster " + Long.toHexString(own.cluster()));
+            return "";
+        }
+        if (claimed == null) {
+            claimed = first(record, own.cluster());
+            claimed.loss = "a claim that a restart has interrupted";
+        }
+        if (calls.mayCall(now)) {
+            calls.swap(claimed.copy(), now);
+        }
+        return "this node founds cluster " + Long.toHexString(own.cluster());
+    }
+
+    /** Continues a restored cluster, or the sealed replica of a last voter, as the next generation. */
+    private String awaitFormer(long now) {
+        ClusterRecord record = calls.record();
+        boolean isSealed = Objects.requireNonNull(note).kind() == Kind.SEALED;
+        testIfDue(now);
+        if (!calls.problem().isEmpty() || calls.isStale(RENEW_NANOS, now)) {
+            return "this node waits for the arbiter" + (calls.problem().isEmpty() ? "" : ": " + calls.problem());
+        } else if (isSealed && (record == null || isReplaced())) {
+            return record == null ? "this node waits for the arbiter: its record is missing" : "";
+        } else if (!isSealed
+                && record != null
+                && record.state != State.CLOSED
+                && calls.unchangedNanos() < record.waitMillis * MILLI) {
+            return "this node has a restored cluster, and waits until cluster " + Long.toHexString(record.cluster)
+                    + " has not renewed its record for " + record.waitMillis / 1_000 + " s: stop its instances";
+        } else if (now - buildNanos >= 0 && calls.mayCall(now)) {
+            build(true, !isSealed);
+        }
+        return whyNotBuilt();
+    }
+
+    private String closeRecord(long now) {
+        ClusterRecord record = calls.record();
+        if (record != null && record.cluster == seen.cluster() && record.state == State.CLOSED) {
+            endClosing(true);
+        } else if (record == null || !isCurrent() || closingTries >= CLOSING_TRIES) {
+            endClosing(false);
+        } else if (calls.mayCall(now) && !calls.isStale(Long.MAX_VALUE, now)) {
+            ClusterRecord next = record.copy();
+            next.isWhole = true;
+            next.state = State.CLOSED;
+            next.backup = unrecorded;
+            calls.swap(next, now);
+        }
+        return "";
+    }
+
+    private void endClosing(boolean isDone) {
+        phase = Phase.STOPPED;
+        effects.closed(isDone);
+    }
+}

@@ -1,0 +1,216 @@
+package io.murmuration.consensus.bootstrap;
+
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.membership.member.Address;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record in the arbiter, which says which cluster is current. A node changes a {@link #copy},
+ * and swaps it in. The stored form is text, with a line for each field.
+ */
+public final class ClusterRecord {
+
+    /** What the cluster of the record has done. */
+    public enum State {
+        /** It was claimed from a backup, and has taken no command yet. */
+        FORMING,
+        OPEN,
+        /** Its last voter has stopped, and the backup has every write. */
+        CLOSED
+    }
+
+    /** A backup, with the last entry of its store. */
+    public record Saved(String file, long cluster, long term, long index) {}
+
+    /** The one of two voters that may take a group over in a term. */
+    record Survivor(long replica, long term) {}
+
+    /** The longest wait of a claimant without a lease. */
+    static final long UNLEASED_MILLIS = 15_000;
+
+    private static final String FORMAT = "murmuration-record 1";
+    private static final int FORMERS = 100;
+
+    /** Lasts through all generations. */
+    long store;
+
+    /** Makes each version differ, also where the arbiter derives versions from the content. */
+    long nonce;
+
+    long generation;
+    long cluster;
+    State state = State.OPEN;
+
+    /** Of the leader that has written it last. A deposed leader changes nothing. */
+    long term;
+
+    /** 0 for none. */
+    long leaseMillis;
+
+    /** For how long a claimant waits. It follows a shorter lease when the longer one has ended. */
+    long waitMillis;
+
+    QuietTimes quiet = QuietTimes.NONE;
+
+    @Nullable
+    Saved backup;
+
+    /** Whether the backup has all that any cluster has acknowledged. */
+    boolean isWhole;
+
+    /** Where this generation comes from, if it may lack acknowledged writes; else empty. */
+    String loss = "";
+
+    final List<Long> formers = new ArrayList<>();
+    final List<Address> voters = new ArrayList<>();
+    final SortedMap<String, Survivor> survivors = new TreeMap<>();
+
+    ClusterRecord() {}
+
+    ClusterRecord copy() {
+        return decode(encode());
+    }
+
+    /** Returns the first record of a store, or that of the cluster that follows another. */
+    static ClusterRecord after(@Nullable ClusterRecord former, long cluster) {
+        ClusterRecord next = new ClusterRecord();
+        next.store = former == null ? cluster : former.store;
+        next.generation = former == null ? 1 : former.generation + 1;
+        next.cluster = cluster;
+        if (former != null) {
+            next.quiet = former.quiet;
+            next.backup = former.backup;
+            next.formers.add(former.cluster);
+            former.formers.stream().limit(FORMERS - 1).forEach(next.formers::add);
+        }
+        return next;
+    }
+
+    public long cluster() {
+        return cluster;
+    }
+
+    public long generation() {
+        return generation;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    public @Nullable Saved backup() {
+        return backup;
+    }
+
+    public boolean isWhole() {
+        return isWhole;
+    }
+
+    public QuietTimes quiet() {
+        return quiet;
+    }
+
+    /** Returns whether a cluster is known never to serve again. */
+    boolean isOver(long other) {
+        return other == cluster ? state == State.CLOSED : formers.contains(other);
+    }
+
+    /** Returns for how long a version of this record lets its cluster serve. */
+    long permitMillis() {
+        return leaseMillis == 0 ? UNLEASED_MILLIS : leaseMillis;
+    }
+
+    byte[] encode() {
+        List<String> lines = new ArrayList<>(List.of(FORMAT));
+        lines.add("store " + Long.toHexString(store));
+        lines.add("nonce " + Long.toHexString(nonce));
+        lines.add("generation " + generation);
+        lines.add("cluster " + Long.toHexString(cluster));
+        lines.add("state " + state.name().toLowerCase(Locale.ROOT));
+        lines.add("term " + term);
+        lines.add("lease " + leaseMillis + " " + waitMillis);
+        lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper());
+        Saved saved = backup;
+        if (saved != null) {
+            lines.add("backup " + saved.file() + " " + Long.toHexString(saved.cluster()) + " " + saved.term() + " "
+                    + saved.index());
+        }
+        lines.add("whole " + isWhole);
+        lines.add("loss " + loss.replace('\n', ' ').replace('\r', ' '));
+        formers.forEach(each -> lines.add("former " + Long.toHexString(each)));
+        voters.forEach(each -> lines.add("voter " + each));
+        survivors.forEach((group, each) ->
+                lines.add("survivor " + group + " " + Long.toHexString(each.replica()) + " " + each.term()));
+        lines.add("end\n");
+        return String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Reads a record. It skips the lines that a newer release has added.
+     *
+     * @throws IllegalArgumentException if it is damaged, or has a newer format
+     */
+    public static ClusterRecord decode(byte[] bytes) {
+        List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
+        if (lines.size() < 2 || !lines.get(0).equals(FORMAT) || !lines.get(lines.size() - 1).equals("end")) {
+            throw new IllegalArgumentException("the record is damaged, or was written by a newer release");
+        }
+        ClusterRecord record = new ClusterRecord();
+        try {
+            lines.forEach(record::take);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IllegalArgumentException("the record is damaged: " + e.getMessage(), e);
+        }
+        if (record.cluster == 0 || record.generation < 1 || record.waitMillis < 0 || record.leaseMillis < 0) {
+            throw new IllegalArgumentException("the record is damaged: it names no cluster");
+        }
+        return record;
+    }
+
+    private void take(String line) {
+        String[] words = line.split(" ", -1);
+        switch (words[0]) {
+            case "store" -> store = id(words[1]);
+            case "nonce" -> nonce = id(words[1]);
+            case "generation" -> generation = number(words[1]);
+            case "cluster" -> cluster = id(words[1]);
+            case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
+            case "term" -> term = number(words[1]);
+            case "lease" -> {
+                leaseMillis = number(words[1]);
+                waitMillis = number(words[2]);
+            }
+            case "quiet" -> quiet = QuietTimes.of(kind -> number(words[1 + column(kind)]));
+            case "backup" -> backup = new Saved(words[1], id(words[2]), number(words[3]), number(words[4]));
+            case "whole" -> isWhole = Boolean.parseBoolean(words[1]);
+            case "loss" -> loss = line.substring(words[0].length()).strip();
+            case "former" -> formers.add(id(words[1]));
+            case "voter" -> voters.add(Address.parse(words[1]));
+            case "survivor" -> survivors.put(words[1], new Survivor(id(words[2]), number(words[3])));
+            default -> {}
+        }
+    }
+
+    private static int column(QuietTimes.Kind kind) {
+        return switch (kind) {
+            case LOCKS -> 0;
+            case ELECTIONS -> 1;
+            case ETCD -> 2;
+            case ZOOKEEPER -> 3;
+        };
+    }
+
+    private static long id(String word) {
+        return Long.parseUnsignedLong(word, 16);
+    }
+
+    private static long number(String word) {
+        return Long.parseLong(word);
+    }
+}

@@ -1,0 +1,70 @@
+package io.murmuration.consensus.bootstrap;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * What the directory of a transient node says about its cluster and the record. Files without a
+ * note are those of a cluster that the node has never found in a record.
+ *
+ * @param store the lasting id in that record
+ * @param version of the record against which an unclaimed cluster is swapped in; empty for none
+ */
+public record GenerationNote(Kind kind, long store, long generation, long cluster, String version) {
+
+    /** The letter is on disk. */
+    public enum Kind {
+        /** A record has named the cluster. */
+        RECORDED('r'),
+        /** The node has built the cluster, which must not serve before the record names it. */
+        UNCLAIMED('u'),
+        /** A person has restored or recovered the cluster, and no record names it yet. */
+        RESTORED('p'),
+        /** The node was the last voter, and its replica never takes part again. */
+        SEALED('s');
+
+        private final char letter;
+
+        Kind(char letter) {
+            this.letter = letter;
+        }
+    }
+
+    /** The note that a restore or a recovery leaves. */
+    public static final GenerationNote RESTORED = new GenerationNote(Kind.RESTORED, 0, 0, 0, "");
+
+    static GenerationNote of(Kind kind, ClusterRecord record) {
+        return new GenerationNote(kind, record.store, record.generation, record.cluster, "");
+    }
+
+    public byte[] encode() {
+        byte[] text = version.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(1 + 3 * Long.BYTES + text.length)
+                .put((byte) kind.letter)
+                .putLong(store)
+                .putLong(generation)
+                .putLong(cluster)
+                .put(text)
+                .array();
+    }
+
+    /**
+     * Reads a note.
+     *
+     * @throws IllegalArgumentException if it is none
+     */
+    public static GenerationNote decode(ByteBuffer in) {
+        byte letter = in.remaining() > 3 * Long.BYTES ? in.get() : 0;
+        for (Kind kind : Kind.values()) {
+            if (kind.letter == letter) {
+                return new GenerationNote(
+                        kind,
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong(),
+                        StandardCharsets.UTF_8.decode(in).toString());
+            }
+        }
+        throw new IllegalArgumentException("the note of the generation has an unknown form");
+    }
+}

@@ -1,0 +1,147 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.MILLI;
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+
+import io.murmuration.consensus.bootstrap.Arbitration.Situation;
+import io.murmuration.consensus.bootstrap.ClusterRecord.State;
+import io.murmuration.consensus.bootstrap.Fleet.Instance;
+import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.membership.member.Address;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a node that hears no leader may claim the next generation. */
+final class Grounds {
+
+    /** A node lets each more advanced replica try for so long, and each other node before it. */
+    private static final long REPLICA_TURN_NANOS = 30 * SECOND;
+
+    private static final long TURN_NANOS = 3 * SECOND;
+
+    private final Arbitration.Settings settings;
+    private final RecordCalls calls;
+    private @Nullable String version;
+    private boolean hold;
+    private long holdNanos;
+
+    /** A replica that builds the next cluster no longer answers, so this never falls. */
+    private long replicasAhead;
+
+    Grounds(Arbitration.Settings settings, RecordCalls calls) {
+        this.settings = settings;
+        this.calls = calls;
+    }
+
+    /** Returns for what the node waits; empty if it may claim now. */
+    String whyNot(Situation seen, @Nullable List<Address> seeds, long now) {
+        if (!Objects.equals(version, calls.version())) {
+            version = calls.version();
+            hold = false;
+            replicasAhead = 0;
+        }
+        replicasAhead = Math.max(replicasAhead, replicasAhead(seen));
+        String why = whyNone(seen, seeds);
+        if (!why.isEmpty()) {
+            hold = false;
+            return why;
+        }
+        holdNanos = hold ? holdNanos : now;
+        hold = true;
+        List<String> before = claimants(seen.fleet()).stream()
+                .filter(name -> name.compareTo(seen.fleet().self()) < 0 && seen.lastIndex() == 0)
+                .toList();
+        long turn = replicasAhead * REPLICA_TURN_NANOS + before.size() * TURN_NANOS;
+        if (now - holdNanos >= turn + (calls.record() == null ? settings.settleNanos() : 0)) {
+            return "";
+        } else if (replicasAhead > 0) {
+            return "this node waits for a more advanced replica to continue the store";
+        }
+        return before.isEmpty() ? "this node prepares to found a cluster" : "this node lets " + before.get(0)
+                + ", the node with the lowest name, found the cluster";
+    }
+
+    private String whyNone(Situation seen, @Nullable List<Address> seeds) {
+        ClusterRecord record = calls.record();
+        if (!calls.problem().isEmpty() || !calls.isKnown()) {
+            return "no cluster is founded: this node waits for the arbiter"
+                    + (calls.problem().isEmpty() ? "" : ": " + calls.problem());
+        } else if (record == null) {
+            return hasOlder(seen.fleet()) ? "an instance runs an older release" : whyNotEmpty(seen, seeds);
+        } else if (!claimants(seen.fleet()).contains(seen.fleet().self())) {
+            return "this node only joins a cluster, and waits until it sees one";
+        } else if (record.state == State.CLOSED) {
+            return whyTooFew(seen);
+        }
+        String named = "the record names cluster " + Long.toHexString(record.cluster);
+        if (calls.unchangedNanos() < record.waitMillis * MILLI) {
+            return named + ", which may still run: this node joins it, or continues it if nobody renews the record for "
+                    + record.waitMillis / 1_000 + " s";
+        } else if (record.state == State.FORMING) {
+            return whyTooFew(seen);
+        } else if (record.leaseMillis == 0) {
+            String why = whyNotEmpty(seen, seeds);
+            return why.isEmpty() ? "" : named + ", which may still run: " + why;
+        }
+        Address missing = mayReturn(record, seen.fleet(), seeds);
+        if (missing != null && calls.unchangedNanos() < settings.returnNanos()) {
+            return "the store has lost its majority, and waits for the voter at " + missing + " for "
+                    + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
+                    + " voters have";
+        }
+        return seen.lastIndex() > 0 ? "" : whyTooFew(seen);
+    }
+
+    /** Returns whether a member could not join a cluster that has a record. */
+    static boolean hasOlder(Fleet fleet) {
+        return fleet.instances().stream()
+                .anyMatch(each -> each.member().isLive() && each.advertisement().level() < FeatureLevel.ARBITER);
+    }
+
+    /** The seeds stand in for a person's consent. */
+    private String whyNotEmpty(Situation seen, @Nullable List<Address> seeds) {
+        if (!claimants(seen.fleet()).contains(seen.fleet().self())) {
+            return "this node only joins a cluster, and waits until it sees one";
+        }
+        return new FoundingPlan(settings.expect(), seen.fleet(), seeds).whyNot();
+    }
+
+    private String whyTooFew(Situation seen) {
+        List<String> names = seen.fleet().instances().stream()
+                .filter(Instance::isEligible)
+                .map(Instance::name)
+                .toList();
+        return names.size() >= settings.expect()
+                ? ""
+                : "this node sees " + names.size() + " of the " + settings.expect() + " voters that found a cluster: "
+                        + names + "; start more instances, or lower expect";
+    }
+
+    /** Returns the nodes that may claim, by name. Any replica may, whatever {@code expect} says. */
+    private static List<String> claimants(Fleet fleet) {
+        return fleet.instances().stream()
+                .filter(each -> each.isEligible()
+                        && (each.advertisement().expects() > 0
+                                || each.advertisement().replicaId() != 0))
+                .map(Instance::name)
+                .toList();
+    }
+
+    /** Returns a voter that the seeds list, and at whose address nobody answers. */
+    private static @Nullable Address mayReturn(ClusterRecord record, Fleet fleet, @Nullable List<Address> seeds) {
+        return record.voters.stream()
+                .filter(voter -> seeds == null || seeds.stream().anyMatch(voter::isSameAs))
+                .filter(voter -> fleet.listed(List.of(voter)).isEmpty())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static long replicasAhead(Situation seen) {
+        ReplicaFacts own = seen.store();
+        List<Long> order = seen.survey().byLog();
+        int place = own == null ? -1 : order.indexOf(own.replica());
+        return place < 0 ? order.size() : place;
+    }
+}
