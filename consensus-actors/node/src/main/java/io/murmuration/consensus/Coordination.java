@@ -19,6 +19,7 @@ import io.murmuration.consensus.api.QueueCounts;
 import io.murmuration.consensus.api.RateLimit;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.command.NamedKeys;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.ClientCounts;
 import io.murmuration.consensus.internal.client.ClientFuture;
@@ -87,7 +88,7 @@ import org.slf4j.LoggerFactory;
 public final class Coordination implements Extension {
 
     /** The name of the group that holds the store. */
-    public static final String STORE = "store";
+    public static final String STORE = GroupSettings.STORE;
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final String CLIENT_DISPATCHER = CoordinationSettings.ROOT + ".client-dispatcher";

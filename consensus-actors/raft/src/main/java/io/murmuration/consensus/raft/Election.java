@@ -44,6 +44,9 @@ final class Election {
     /** No committed entry up to this index is a configuration change that has to be applied. */
     private long searchedIndex;
 
+    /** Ticks for which the leader still counts as heard, whatever the role is. */
+    private int heardTicksLeft;
+
     private int hintTicksLeft;
     private int hintCampaignsLeft;
 
@@ -85,6 +88,7 @@ final class Election {
 
     /** Handles a tick of a replica that is not the leader. */
     void tick() {
+        heardTicksLeft = Math.max(0, heardTicksLeft - 1);
         // The timer waits for the disk. Otherwise a slow disk would end every election before its
         // votes are durable.
         if (replica.isStoringVote()) {
@@ -161,15 +165,26 @@ final class Election {
         ignoredPreVote = null;
         hintedLeader = Replica.NONE;
         replica.electionElapsed = 0;
+        heardTicksLeft = replica.settings.elections().electionTicks();
+    }
+
+    /** Returns whether this replica leads, or has heard a leader within an election timeout. */
+    boolean hearsLeader() {
+        return replica.isLeader() || heardTicksLeft > 0;
+    }
+
+    /** Returns whether this replica may vote for itself in a new term. */
+    boolean mayCampaign() {
+        if (replica.isLeader() || !replica.isPromotable() || replica.outbox.isSilent() || leaseGranted()) {
+            return false;
+        }
+        long lastIndex = replica.log.lastDurable();
+        return !isTooShort(replica.log.term(lastIndex), lastIndex);
     }
 
     /** Starts a campaign, unless this replica must not or could not win. */
     void campaign(Cause cause) {
-        if (replica.isLeader() || !replica.isPromotable() || replica.outbox.isSilent() || leaseGranted()) {
-            return;
-        }
-        long lastIndex = replica.log.lastDurable();
-        if (isTooShort(replica.log.term(lastIndex), lastIndex)) {
+        if (!mayCampaign()) {
             return;
         }
         if (hasUnappliedChange()) {

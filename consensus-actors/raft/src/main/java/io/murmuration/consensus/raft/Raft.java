@@ -37,6 +37,7 @@ public final class Raft {
     private final Lease lease;
     private final Reads reads;
     private final Transfer transfer;
+    private final TakeOver takeOver;
     private final Reconfiguration reconfiguration;
     private final ProposalGate proposalGate;
     private final DiskStallDetector diskStallDetector;
@@ -59,6 +60,7 @@ public final class Raft {
         lease = new Lease(settings.reads());
         reads = new Reads(replica, replication, lease, seed);
         transfer = new Transfer(replica, replication, lease);
+        takeOver = new TakeOver(replica, replication, election);
         reconfiguration = new Reconfiguration(replica, replication, lease, transfer);
         proposalGate = new ProposalGate(replica, replication, reconfiguration);
         diskStallDetector = new DiskStallDetector(settings.elections().stallTicks());
@@ -107,7 +109,8 @@ public final class Raft {
                 && replica.log.unstable().isInProgress();
         diskStallDetector.tick(storesEntries || replica.isStoringVote());
         // No other replica could take over from the only voter.
-        boolean stalled = storesEntries && diskStallDetector.isStalled() && !replica.isOnlyVoter();
+        boolean stalled =
+                storesEntries && diskStallDetector.isStalled() && !replica.isOnlyVoter() && !replica.isTakingOver();
         if (stalled && !replica.outbox.isSilent()) {
             replica.counters.stalls++;
             if (replica.role != Role.FOLLOWER) {
@@ -150,7 +153,7 @@ public final class Raft {
      * that commits nothing, and the followers that still hear it would ignore all candidates.
      */
     private void checkQuorum() {
-        if (!replica.tracker.quorumActive()) {
+        if (!replica.tracker.quorumActive() && !replica.isTakingOver()) {
             replica.becomeFollower(replica.term, Replica.NONE);
         }
         for (int i = 0; i < replica.tracker.size(); i++) {
@@ -254,6 +257,7 @@ public final class Raft {
                 election.onRequestVote(request);
             }
         } else if (message instanceof VoteReply reply) {
+            takeOver.onVoteReply(reply);
             election.onVoteReply(reply);
         } else if (replica.isLeader()) {
             stepLeader(message);
@@ -407,6 +411,57 @@ public final class Raft {
         taken(new RaftInput.Campaign(), nowNanos);
         at(nowNanos);
         election.campaign(Cause.TIME_OUT);
+    }
+
+    /**
+     * Returns the applied configuration and those that follow it up to the end of the log. It is
+     * empty while a snapshot or many committed entries wait to be applied.
+     */
+    public List<Configuration> configurationsAhead() {
+        return replica.log.ask(takeOver::configurationsAhead);
+    }
+
+    /**
+     * Returns the change by which this replica would go on alone. It is null unless there are two
+     * voters, and all {@link #configurationsAhead} need this one and are not joint. Its log then has
+     * every committed entry, provided that the group began with these two voters or came to them
+     * through a joint configuration.
+     */
+    public @Nullable ConfigChange changeOfSurvivor() {
+        return replica.log.ask(takeOver::changeOfSurvivor);
+    }
+
+    /**
+     * Begins a term and votes for itself in it, without asking others. Has no effect if it has done
+     * so in this term, hears a leader, or may not campaign, as under a lease that it has granted.
+     */
+    public void seal(long nowNanos) {
+        taken(new RaftInput.Seal(), nowNanos);
+        at(nowNanos);
+        takeOver.seal();
+    }
+
+    /** Returns whether the seal is durable. A later term, a take-over and a restart end it. */
+    public boolean isSealed() {
+        return takeOver.isSealed();
+    }
+
+    /**
+     * Leads the term of the seal as the only voter. Has no effect unless it is sealed in that term.
+     *
+     * @param term for which an arbiter has given its vote to this replica
+     * @param change the present {@link #changeOfSurvivor}. It is an input because a record of this
+     *     core has no payloads, from which a replay could tell it
+     */
+    public void takeOver(long term, ConfigChange change, long nowNanos) {
+        taken(new RaftInput.TakeOver(term, change), nowNanos);
+        at(nowNanos);
+        takeOver.takeOver(term, change);
+    }
+
+    /** Returns whether this replica leads, or has heard a leader within an election timeout. */
+    public boolean hearsLeader() {
+        return election.hearsLeader();
     }
 
     /**

@@ -51,6 +51,12 @@ public sealed interface RaftInput {
     /** See {@link Raft#campaign}. */
     record Campaign() implements RaftInput {}
 
+    /** See {@link Raft#seal}. */
+    record Seal() implements RaftInput {}
+
+    /** See {@link Raft#takeOver}. */
+    record TakeOver(long term, ConfigChange change) implements RaftInput {}
+
     /** See {@link Raft#transferLeadership}. */
     record Transfer(long target) implements RaftInput {}
 

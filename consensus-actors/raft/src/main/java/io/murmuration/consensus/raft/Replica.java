@@ -34,6 +34,9 @@ final class Replica {
     /** The last configuration change that may be in the log and not applied. */
     long pendingConfigIndex;
 
+    /** The entry by which this leader has made itself the only voter; 0 = it was elected. */
+    private long takeOverIndex;
+
     /** The replica that leadership is being transferred to. */
     long transferee;
 
@@ -90,6 +93,11 @@ final class Replica {
         return !now.isJoint() && now.voters().size() == 1 && now.isVoter(id());
     }
 
+    /** Returns whether this leader has taken over, and not yet applied that it votes alone. */
+    boolean isTakingOver() {
+        return takeOverIndex > log.applied();
+    }
+
     /** Returns whether a new term or vote is on its way to the disk. */
     boolean isStoringVote() {
         return writesBeforeVote > 0;
@@ -126,6 +134,25 @@ final class Replica {
      */
     void becomeLeader() {
         requireNot(Role.FOLLOWER, Role.LEADER);
+        lead();
+        // Entries that are not applied may contain configuration changes: none is proposed before
+        // all present entries are applied.
+        pendingConfigIndex = log.lastIndex();
+        append(List.of(Entry.empty(term, log.lastIndex() + 1)));
+    }
+
+    /**
+     * Takes the lead with the vote of an arbiter. The change is the first entry, so that a replica
+     * with any entry of this term knows that it no longer votes.
+     */
+    void takeOver(ConfigChange change) {
+        lead();
+        takeOverIndex = log.lastIndex() + 1;
+        pendingConfigIndex = takeOverIndex;
+        append(List.of(new Entry(term, takeOverIndex, EntryType.CONFIGURATION, change.encode())));
+    }
+
+    private void lead() {
         reset(term);
         leader = id();
         role = Role.LEADER;
@@ -136,10 +163,6 @@ final class Replica {
             // The leader gets no heartbeat replies from itself, yet it counts in its own quorum.
             self.recentActive = true;
         }
-        // Entries that are not applied may contain configuration changes: none is proposed before
-        // all present entries are applied.
-        pendingConfigIndex = log.lastIndex();
-        append(List.of(Entry.empty(term, log.lastIndex() + 1)));
     }
 
     private void requireNot(Role from, Role to) {
@@ -161,6 +184,7 @@ final class Replica {
         drawElectionTicks();
         transferee = NONE;
         pendingConfigIndex = 0;
+        takeOverIndex = 0;
         uncommittedBytes = 0;
         tracker.resetVotes();
         long last = log.lastIndex();

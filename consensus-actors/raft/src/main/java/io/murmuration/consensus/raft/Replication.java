@@ -193,7 +193,8 @@ final class Replication {
 
     /** Commits what a majority has, if it is of this leader's term. */
     boolean tryCommit() {
-        return replica.log.tryCommit(replica.tracker.committed(), replica.term);
+        Progress alone = replica.isTakingOver() ? replica.tracker.get(replica.id()) : null;
+        return replica.log.tryCommit(alone == null ? replica.tracker.committed() : alone.match, replica.term);
     }
 
     /** Resumes sending to a peer that answered. */

@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param former the process that held the lock of its data directory until it crashed, 0 = none
  * @param kind whether it comes back after it has stopped
  * @param stage whether it stays
+ * @param arbiterMark stands for the record that it has read at an arbiter, 0 = none. It is folded
+ *     to 16 bits
  */
 public record NodeAdvertisement(
         String endpoint,
@@ -32,7 +34,8 @@ public record NodeAdvertisement(
         int level,
         long former,
         Kind kind,
-        Stage stage) {
+        Stage stage,
+        long arbiterMark) {
 
     /** The key in the endpoints of a member. */
     public static final String ENDPOINT = "raft";
@@ -100,6 +103,7 @@ public record NodeAdvertisement(
     private static final String FORMAT = "1";
 
     public NodeAdvertisement {
+        arbiterMark = arbiterMark == 0 ? 0 : Long.remainderUnsigned(arbiterMark - 1, 0xffff) + 1;
         int bytes = endpoint.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > ENDPOINT_BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -121,24 +125,31 @@ public record NodeAdvertisement(
     /** Creates the advertisement of a node that has not replaced a crashed process. */
     public NodeAdvertisement(
             String endpoint, long clusterId, long replicaId, boolean voter, int expects, State state, int level) {
-        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0, Kind.LASTING, Stage.STAYING);
+        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0, Kind.LASTING, Stage.STAYING, 0);
     }
 
     /** Returns a copy that names the former process. */
     public NodeAdvertisement after(long process) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, process, kind, stage);
+                endpoint, clusterId, replicaId, voter, expects, state, level, process, kind, stage, arbiterMark);
     }
 
     /** Returns a copy of that kind. */
     public NodeAdvertisement as(Kind other) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, other, stage);
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, other, stage, arbiterMark);
     }
 
     /** Returns a copy at that stage. */
     public NodeAdvertisement at(Stage other) {
-        return new NodeAdvertisement(endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, other);
+        return new NodeAdvertisement(
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, other, arbiterMark);
+    }
+
+    /** Returns a copy with that mark of the arbiter's record. */
+    public NodeAdvertisement withArbiterMark(long mark) {
+        return new NodeAdvertisement(
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark);
     }
 
     public boolean isTransient() {
@@ -150,10 +161,13 @@ public record NodeAdvertisement(
      * its id.
      */
     public NodeAdvertisement withoutReplica() {
-        return new NodeAdvertisement(endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage);
+        return new NodeAdvertisement(endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark);
     }
 
-    /** Returns the text as published, at most {@value #TEXT_BYTES_MAX} bytes. */
+    /**
+     * Returns the text as published, at most {@value #TEXT_BYTES_MAX} bytes. Beside a long endpoint
+     * it leaves out the former process, and then the mark.
+     */
     public String text() {
         String first = String.join(
                 ";",
@@ -165,14 +179,21 @@ public record NodeAdvertisement(
                 Long.toHexString(replicaId),
                 endpoint);
         String letters = kind.letter + stage.letter;
-        String whole = first + ";" + level + ";" + Long.toHexString(former) + (letters.isEmpty() ? "" : ";" + letters);
-        if (former != 0 && whole.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX) {
+        String tail = letters.isEmpty() ? "" : ";" + letters;
+        String marked = ";" + letters + ";" + Long.toHexString(arbiterMark);
+        tail = arbiterMark != 0 && fits(first + ";" + level + ";" + marked) ? marked : tail;
+        String whole = first + ";" + level + ";" + Long.toHexString(former) + tail;
+        if (former != 0 && fits(whole)) {
             return whole;
         }
-        if (!letters.isEmpty()) {
-            return first + ";" + level + ";;" + letters;
+        if (!tail.isEmpty()) {
+            return first + ";" + level + ";" + tail;
         }
         return level == FeatureLevel.FIRST ? first : first + ";" + level;
+    }
+
+    private static boolean fits(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length <= TEXT_BYTES_MAX;
     }
 
     /** Returns what a member publishes; empty if that is nothing that this release understands. */
@@ -190,7 +211,7 @@ public record NodeAdvertisement(
      * @throws IllegalArgumentException if it is none, or not of format 1
      */
     public static NodeAdvertisement parse(String text) {
-        List<String> fields = List.of(text.split(";", 11));
+        List<String> fields = List.of(text.split(";", 12));
         if (fields.size() < 7 || !fields.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("'" + text + "' is not the presence of a node, format " + FORMAT);
         }
@@ -217,7 +238,10 @@ public record NodeAdvertisement(
                                 ? Long.parseUnsignedLong(fields.get(8), 16)
                                 : 0,
                         kind,
-                        stage);
+                        stage,
+                        fields.size() > 10 && fields.get(10).matches("[0-9a-f]{1,4}")
+                                ? Long.parseLong(fields.get(10), 16)
+                                : 0);
             }
         }
         throw new IllegalArgumentException("'" + text + "' has no state that this release knows");

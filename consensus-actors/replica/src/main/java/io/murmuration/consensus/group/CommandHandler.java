@@ -7,7 +7,9 @@ import io.murmuration.consensus.exchange.Request.AsUser;
 import io.murmuration.consensus.exchange.Request.CloseSession;
 import io.murmuration.consensus.exchange.Request.Command;
 import io.murmuration.consensus.exchange.Request.OpenSession;
+import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.Proposal;
 import io.murmuration.consensus.session.SessionOwner;
@@ -40,6 +42,7 @@ final class CommandHandler {
     private final ReplicaContext context;
     private final SessionHandler sessions;
     private final WriteAdmission quota;
+    private final CommandPermits permits;
     private final Proposals proposals = new Proposals();
     private final List<byte[]> payloads = new ArrayList<>();
 
@@ -55,6 +58,7 @@ final class CommandHandler {
         this.context = context;
         this.sessions = sessions;
         this.quota = quota;
+        permits = new CommandPermits(context);
     }
 
     void take(long origin, Request request, long arrivedNanos) {
@@ -90,7 +94,7 @@ final class CommandHandler {
         queuedBytes += bytes;
     }
 
-    private static Request innerOf(Request request) {
+    static Request innerOf(Request request) {
         return request instanceof AsUser as ? as.request() : request;
     }
 
@@ -196,16 +200,21 @@ final class CommandHandler {
 
     /** Returns whether commands wait that can be proposed now. */
     boolean hasWork() {
-        return queue.count() > 0 && context.proposes() && proposals.count() < Proposals.MOST - 1;
+        return queue.count() > permits.waiting() && context.proposes() && proposals.count() < Proposals.MOST - 1;
     }
 
     /** Proposes the commands of this turn as one batch. Called after all inputs of the turn. */
     void propose() {
+        if ((context.gate.hasArbiter() || permits.waiting() > 0) && context.proposes() && queue.count() > 0) {
+            permits.sort(queue);
+            countQueuedBytes();
+        }
         if (!hasWork()) {
             return;
         }
         // The quota may add one proposal.
-        int most = refuseAboveQuota(Math.min(queue.count(), Proposals.MOST - 1 - proposals.count()));
+        int most =
+                refuseAboveQuota(Math.min(queue.count() - permits.waiting(), Proposals.MOST - 1 - proposals.count()));
         for (int i = 0; i < most; i++) {
             payloads.add(encode(queue.request(i)));
         }
@@ -213,6 +222,16 @@ final class CommandHandler {
         quota.afterBatch();
         payloads.clear();
         queue.remove(0, taken);
+        permits.proposed();
+        countQueuedBytes();
+    }
+
+    /** Returns for how long holders may rely on what is applied or proposed. */
+    QuietTimes reliance() {
+        return permits.reliance();
+    }
+
+    private void countQueuedBytes() {
         queuedBytes = 0;
         for (int i = 0; i < queue.count(); i++) {
             queuedBytes += bodyBytes(queue.request(i));
@@ -332,6 +351,9 @@ final class CommandHandler {
      * does so. Called with every tick.
      */
     void keepTime() {
+        if (!context.gate.isOpen()) {
+            return;
+        }
         long now = context.logNanos();
         long due = context.state.machine().dueNanos();
         // A new leader continues from the last entry, so that one must not be old.
@@ -361,10 +383,11 @@ final class CommandHandler {
             context.audited(caller, context.state.audit());
         }
         Refusal refusal = context.state.refusal();
-        if (refusal != null) {
-            context.refuse(origin, id, refusal);
+        Response answer = refusal != null ? refusal.of(id) : context.answerOf(id, context.state.answer());
+        if (context.gate.isOpen() || origin == Proposals.NO_CLIENT || context.state.wasMove()) {
+            context.respond(origin, answer);
         } else {
-            context.done(origin, id, context.state.answer());
+            context.gate.hold(origin, answer);
         }
     }
 
@@ -398,6 +421,7 @@ final class CommandHandler {
 
     private void forgetQueue() {
         queue.clear();
+        permits.forgetQueue();
         queuedBytes = 0;
     }
 }

@@ -6,9 +6,11 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.WatchService;
 import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.HeapEstimate;
 import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.machine.StateMachine;
+import io.murmuration.consensus.raft.ConfigChange;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.consensus.raft.Entry;
@@ -380,6 +382,7 @@ public final class GroupReplica {
     }
 
     private boolean work() {
+        requestDispatcher.lookAtPermit();
         takeStored();
         SnapshotMeta restored = snapshots.isUnderWay() ? null : installer.proceed();
         if (restored != null) {
@@ -591,6 +594,7 @@ public final class GroupReplica {
                 }
             }
             requestDispatcher.sessions.quorum(!quorum.isInDoubt());
+            context.gate.tick();
             requestDispatcher.localReads.tick();
             snapshots.tick();
             comparison.tick();
@@ -699,6 +703,47 @@ public final class GroupReplica {
         context.retire();
     }
 
+    /** Obeys this permit from the next turn on. Until then it is {@link Permit#ALWAYS}. */
+    public void obey(Permit permit) {
+        context.gate.obey(permit);
+    }
+
+    /** Returns what the rules of the arbiter need to know. */
+    public ReplicaFacts facts(long nowNanos) {
+        boolean runs = failure == null;
+        boolean leads = runs && context.isReadyNow() && quorum.isKept() && context.isMachineAvailable();
+        return StatusReport.facts(
+                context, runs, leads ? requestDispatcher.commands.reliance() : null, changeOfSurvivor() != null);
+    }
+
+    /** Earlier releases come to two voters without a joint configuration. */
+    private @Nullable ConfigChange changeOfSurvivor() {
+        try {
+            return failure == null && state.level() >= FeatureLevel.ARBITER ? raft().changeOfSurvivor() : null;
+        } catch (RuntimeException broken) {
+            failure = StopReason.ofCore(broken);
+            return null;
+        }
+    }
+
+    /** Seals this replica if it is one of two voters; see {@link Raft#seal}. */
+    public void seal(long nowNanos) {
+        if (changeOfSurvivor() != null) {
+            raft().seal(nowNanos);
+        }
+    }
+
+    /**
+     * Leads as the only voter if this replica is one of two, and still sealed in the term that the
+     * arbiter has recorded for it. The other voter becomes a learner.
+     */
+    public void takeOver(long term, long nowNanos) {
+        ConfigChange change = changeOfSurvivor();
+        if (change != null) {
+            raft().takeOver(term, change, nowNanos);
+        }
+    }
+
     /**
      * Returns a snapshot of the current state, for another thread to read.
      *
@@ -732,7 +777,7 @@ public final class GroupReplica {
      * @throws IllegalStateException if another replica votes, or there is no complete state
      */
     public FrozenGroup seal() {
-        if (!isOnlyVoter()) {
+        if (!isOnlyVoter() || (context.gate.hasArbiter() && !staysOnlyVoter())) {
             throw new IllegalStateException("this replica is not the only voter of group " + settings.group());
         }
         FrozenGroup last = freeze();
@@ -741,8 +786,17 @@ public final class GroupReplica {
         return last;
     }
 
+    /** After a restart, the applied configuration may be older than that of another voter. */
+    private boolean staysOnlyVoter() {
+        List<Configuration> ahead = raft().configurationsAhead();
+        return !ahead.isEmpty() && ahead.stream().allMatch(this::isOnlyVoter);
+    }
+
     private boolean isOnlyVoter() {
-        Configuration now = raft().configuration();
+        return isOnlyVoter(raft().configuration());
+    }
+
+    private boolean isOnlyVoter(Configuration now) {
         return !now.isJoint() && now.voters().size() == 1 && now.isVoter(raft().id());
     }
 

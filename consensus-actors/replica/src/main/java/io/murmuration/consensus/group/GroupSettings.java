@@ -26,6 +26,9 @@ public record GroupSettings(
         Limits limits,
         Heap heap) {
 
+    /** The name of the store's group. */
+    public static final String STORE = "store";
+
     /** A replica without limits for its heap. */
     public GroupSettings(
             String group,

@@ -378,6 +378,11 @@ final class GroupState {
         };
     }
 
+    /** Returns whether the last entry that had a payload changed the address of a replica. */
+    boolean wasMove() {
+        return envelope.kind() == Envelope.REPLICA_ADDRESS;
+    }
+
     /** Returns the user of the last entry; null if it was none of a user. */
     @Nullable
     Caller caller() {

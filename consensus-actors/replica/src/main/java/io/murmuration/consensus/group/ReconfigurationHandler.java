@@ -187,7 +187,7 @@ final class ReconfigurationHandler {
 
     private boolean propose(long origin, long id, List<Change> changes, byte[] addresses) {
         long index = context.raft().lastIndex() + 1;
-        Proposal result = context.raft().propose(new ConfigChange(Transition.AUTO, changes, addresses));
+        Proposal result = context.raft().propose(new ConfigChange(transition(changes), changes, addresses));
         if (result != Proposal.ACCEPTED) {
             return false;
         }
@@ -198,10 +198,18 @@ final class ReconfigurationHandler {
         return true;
     }
 
-    /** Returns why the change must not be started; null if it may. */
-    private @Nullable String unsafe(List<Change> changes) {
-        ReplicaSet before = configuration().voters();
-        ReplicaSet after = before;
+    /**
+     * Two voters come about through a joint configuration, if one may take over. Until the leader
+     * has applied a change it commits by the former voters, which need not include the survivor.
+     */
+    private Transition transition(List<Change> changes) {
+        ReplicaSet after = votersAfter(changes);
+        boolean makesTwo = after.size() == 2 && !after.equals(configuration().voters());
+        return makesTwo && context.gate.hasArbiter() ? Transition.JOINT_IMPLICIT : Transition.AUTO;
+    }
+
+    private ReplicaSet votersAfter(List<Change> changes) {
+        ReplicaSet after = configuration().voters();
         for (Change each : changes) {
             after = switch (each.type()) {
                 case ADD_VOTER -> after.with(each.replica());
@@ -209,6 +217,13 @@ final class ReconfigurationHandler {
                 case UPDATE -> after;
             };
         }
+        return after;
+    }
+
+    /** Returns why the change must not be started; null if it may. */
+    private @Nullable String unsafe(List<Change> changes) {
+        ReplicaSet before = configuration().voters();
+        ReplicaSet after = votersAfter(changes);
         if (after.isEmpty()) {
             return "no voter would be left";
         }

@@ -42,6 +42,11 @@ record Refusal(Outcome outcome, Reason reason, String message) {
                         + ": update the nodes below that level (raft status shows them), then retry");
     }
 
+    /** The permit holds a request back. With this reason, a client asks the same leader again. */
+    static Refusal notPermitted(Outcome outcome, String why) {
+        return new Refusal(outcome, Reason.DEADLINE, why);
+    }
+
     static Refusal denied(String why) {
         return notDone(Reason.PERMISSION_DENIED, why);
     }

@@ -26,6 +26,7 @@ final class ReplicaContext {
     final GroupState state;
     final GroupEffects effects;
     final HeldRedirects heldRedirects = new HeldRedirects();
+    final PermitGate gate;
 
     /** As it was measured last. */
     DiskSpace disk = DiskSpace.UNLIMITED;
@@ -53,6 +54,7 @@ final class ReplicaContext {
         this.settings = settings;
         this.state = state;
         this.effects = effects;
+        gate = new PermitGate(this::respond);
     }
 
     void begin(Raft core) {
@@ -133,6 +135,11 @@ final class ReplicaContext {
         return ready;
     }
 
+    /** Returns the same between two turns, when the core may have lost its leadership. */
+    boolean isReadyNow() {
+        return ready && raft().role() == Role.LEADER && raft().term() == term;
+    }
+
     /** Sets whether the state machine can be used. It cannot while it is rebuilt. */
     void setMachineAvailable(boolean whole) {
         machineAvailable = whole;
@@ -180,11 +187,18 @@ final class ReplicaContext {
     /**
      * Returns log time. A new leader continues from the log time of the last entry of its
      * predecessors and adds its own monotonic time, so log time never goes back. All TTLs and
-     * delays use it. It is independent of wall clocks.
+     * delays use it. It is independent of wall clocks, and stands still without a permit.
      */
     long logNanos() {
-        latestLogNanos = Math.max(latestLogNanos, nowNanos - logOffsetNanos);
+        if (gate.isOpen()) {
+            latestLogNanos = Math.max(latestLogNanos, nowNanos - logOffsetNanos);
+        }
         return latestLogNanos;
+    }
+
+    /** Lets log time continue from where it stood while there was no permit. */
+    void resumeLogTime() {
+        logOffsetNanos = nowNanos - latestLogNanos;
     }
 
     /**
@@ -232,11 +246,15 @@ final class ReplicaContext {
 
     /** Answers a command that was applied. */
     void done(long origin, long id, byte[] body) {
-        if (body.length > Response.MOST_BODY_BYTES) {
-            refuse(origin, id, Refusal.answerTooLarge(Outcome.DONE, "the command was done, but its answer", body));
-        } else {
-            respond(origin, new Response.Done(id, state.index(), 0, body));
-        }
+        respond(origin, answerOf(id, body));
+    }
+
+    /** Returns the answer to a command that was applied. */
+    Response answerOf(long id, byte[] body) {
+        return body.length > Response.MOST_BODY_BYTES
+                ? Refusal.answerTooLarge(Outcome.DONE, "the command was done, but its answer", body)
+                        .of(id)
+                : new Response.Done(id, state.index(), 0, body);
     }
 
     /**

@@ -10,12 +10,14 @@ import java.util.List;
  * @param lastTerm the term of the last entry in its log
  * @param leads whether it leads with a majority, and has committed an entry of its term
  * @param hearsLeader whether it leads, or has heard a leader within an election timeout
- * @param isOneOfTwo whether it may take the group over: it has two voters, and no configuration
- *     from the applied one to the end of the log can commit or elect without this replica
- * @param isSealed whether it has durably voted for itself in {@code term}, and has no entry of it
+ * @param isOneOfTwo whether it may take the group over: that is at the arbiter's feature level and
+ *     has two voters, and no configuration from the applied one to the end of the log is joint, or
+ *     can commit or elect without this replica
+ * @param isSealed whether this process has durably voted for itself in {@code term} by a seal, and
+ *     has not led that term. After a restart it must be sealed again, in a later term
  * @param voters of the applied configuration; of both halves if that is joint
  * @param level the feature level of its state
- * @param reliance of the present holders, if it leads the store
+ * @param reliance of the present holders and of commands that are not applied yet, if it leads
  */
 public record ReplicaFacts(
         String group,

@@ -79,6 +79,21 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         return dropped;
     }
 
+    /** Asks the permit at the start of a turn, and goes on with what has waited for it. */
+    void lookAtPermit() {
+        PermitGate gate = context.gate;
+        boolean wasOpen = gate.isOpen();
+        gate.look(context.nowNanos());
+        if (gate.isOpen() && !wasOpen) {
+            context.resumeLogTime();
+            sessions.permitted();
+            // A majority must confirm them again, as this replica may have lost a term meanwhile.
+            gate.release((origin, request) -> add(origin, request, context.nowNanos()));
+        } else if (wasOpen && !gate.isOpen()) {
+            sessions.quorum(false);
+        }
+    }
+
     /** Passes the queued requests to their handlers. */
     void dispatchArrived() {
         for (int i = 0; i < arrived.count(); i++) {
@@ -186,6 +201,8 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     public void answer(long origin, Request request, boolean confirmed) {
         if (!confirmed) {
             context.redirectToLeader(origin, request.id());
+        } else if (!context.gate.isOpen()) {
+            context.gate.hold(origin, request);
         } else if (request instanceof Request.Query query) {
             queryExecutor.answerInTurn(origin, query);
         } else if (request instanceof Request.KeepAlive keepAlive) {
@@ -228,6 +245,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
 
     /** Rejects all waiting requests, because this replica stops. */
     void stop() {
+        context.gate.refuseHeld(context.stopped(), context.stoppedDuringRequest());
         commands.stop();
         sessions.stop();
         membership.stop();

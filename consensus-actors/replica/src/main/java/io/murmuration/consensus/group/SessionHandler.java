@@ -87,7 +87,7 @@ final class SessionHandler {
 
     /** Records the renewals in the log if necessary. Called after all inputs of the turn. */
     void record(CommandHandler commands) {
-        if (context.proposes()) {
+        if (context.proposes() && context.gate.isOpen()) {
             recorder.record(commands);
             longLeases.record(commands);
         }
@@ -119,9 +119,24 @@ final class SessionHandler {
         }
     }
 
-    /** Sets whether a majority responds. Without one, no session expires. */
+    /**
+     * The permit has returned: sessions get their whole TTL. Long leases keep their time, which has
+     * stood still. The timers go on with the next sign of a majority.
+     */
+    void permitted() {
+        if (keeper.isLeader()) {
+            SessionTable table = context.state.sessions();
+            for (long session : table.ids()) {
+                if (!table.isLong(session)) {
+                    keeper.renewed(session, context.nowNanos());
+                }
+            }
+        }
+    }
+
+    /** Sets whether a majority responds. Without one, or without a permit, no session expires. */
     void quorum(boolean answers) {
-        if (answers) {
+        if (answers && context.gate.isOpen()) {
             keeper.resume(context.nowNanos());
         } else {
             // Clients cannot renew without a majority. If that time counted, an outage of the group
@@ -132,7 +147,7 @@ final class SessionHandler {
 
     /** Proposes to expire the sessions that are due. Called with every tick. */
     void expire(CommandHandler commands) {
-        if (keeper.isLeader() && ended.takeChange(context.nowNanos())) {
+        if (keeper.isLeader() && context.gate.isOpen() && ended.takeChange(context.nowNanos())) {
             for (long session : context.state.sessions().ids()) {
                 SessionOwner owner = context.state.sessions().owner(session);
                 if (owner != null && ended.endsSessionOf(owner)) {
@@ -187,6 +202,8 @@ final class SessionHandler {
             // A proposal of this replica to expire one of the sessions may still be committed by
             // the next leader.
             context.redirectToLeader(next.origin(), request.id());
+        } else if (!context.gate.isOpen()) {
+            context.gate.hold(next.origin(), request);
         } else if (recorder.holds(next.entry()) && !waits(request)) {
             respond(next.origin(), request);
         } else if (parked.size() < MAX_PARKED) {

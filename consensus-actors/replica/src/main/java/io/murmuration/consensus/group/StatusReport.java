@@ -4,13 +4,16 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.Progress;
 import io.murmuration.consensus.raft.Raft;
 import io.murmuration.consensus.raft.ReplicaSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the status of the group as seen by this replica. */
 final class StatusReport {
@@ -42,11 +45,40 @@ final class StatusReport {
                 context.state.level());
     }
 
+    /**
+     * @param runs whether the replica has not stopped
+     * @param reliance null unless it leads
+     */
+    static ReplicaFacts facts(ReplicaContext context, boolean runs, @Nullable QuietTimes reliance, boolean isOneOfTwo) {
+        Raft raft = context.raft();
+        ReplicaSet voters =
+                raft.configuration().voters().union(raft.configuration().outgoing());
+        return new ReplicaFacts(
+                context.settings.group(),
+                raft.id(),
+                raft.term(),
+                raft.termAt(raft.lastIndex()),
+                raft.lastIndex(),
+                reliance != null,
+                runs && raft.hearsLeader(),
+                isOneOfTwo,
+                runs && raft.isSealed(),
+                Arrays.stream(voters.toArray())
+                        .mapToObj(id -> address(context, id))
+                        .toList(),
+                context.state.level(),
+                reliance == null ? QuietTimes.NONE : reliance);
+    }
+
+    private static ReplicaAddress address(ReplicaContext context, long id) {
+        ReplicaAddress known = context.state.address(id);
+        return known == null ? new ReplicaAddress(id, "", "", FeatureLevel.FIRST) : known;
+    }
+
     private static ReplicaStatus replica(ReplicaContext context, Snapshotter snapshots, long id) {
         Raft raft = context.raft();
         Configuration configuration = raft.configuration();
-        ReplicaAddress known = context.state.address(id);
-        ReplicaAddress address = known == null ? new ReplicaAddress(id, "", "", FeatureLevel.FIRST) : known;
+        ReplicaAddress address = address(context, id);
         String role = id == raft.leader() ? "leader" : configuration.isVoter(id) ? "voter" : "learner";
         Progress progress = raft.tracker().get(id);
         if (!context.leads() || progress == null) {

@@ -24,6 +24,8 @@ import io.murmuration.consensus.group.GroupEffects;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.node.SnapshotActor.Opened;
 import io.murmuration.consensus.internal.node.SnapshotActor.PartRead;
 import io.murmuration.consensus.internal.node.SnapshotActor.PartWritten;
@@ -93,6 +95,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     AutopilotSays,
                     Observe,
                     Freeze,
+                    Inspect,
+                    Seal,
+                    TakeOver,
+                    Obey,
+                    Permitted,
                     Wake {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftActor.class);
@@ -144,9 +151,24 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     /**
      * Requests the current state.
      *
-     * @param last whether the replica stops with it; see {@link GroupReplica#seal}
+     * @param last whether the replica stops with it; see {@link GroupReplica#seal()}
      */
     record Freeze(CompletableFuture<FrozenGroup> frozen, boolean last) implements Command {}
+
+    /** Requests {@link GroupReplica#facts}. */
+    record Inspect(CompletableFuture<ReplicaFacts> facts) implements Command {}
+
+    /** See {@link GroupReplica#seal(long)}. Has no effect before the replica takes part. */
+    record Seal() implements Command {}
+
+    /** See {@link GroupReplica#takeOver}. */
+    record TakeOver(long term) implements Command {}
+
+    /** See {@link GroupReplica#obey}. The host sends it first. */
+    record Obey(Permit permit) implements Command {}
+
+    /** The permit may allow more than before. */
+    record Permitted() implements Command {}
 
     /** Requests what the replica has counted. */
     record Observe(CompletableFuture<CoordinationStats.Replica> stats) implements Command {}
@@ -343,6 +365,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                 .onMessage(Describe.class, this::onDescribe)
                 .onMessage(Retire.class, this::onRetire)
                 .onMessage(Freeze.class, this::onFreeze)
+                .onMessage(Inspect.class, this::onInspect)
+                .onMessage(Seal.class, seal -> onSeal())
+                .onMessage(TakeOver.class, this::onTakeOver)
+                .onMessage(Obey.class, this::onObey)
+                .onMessage(Permitted.class, permitted -> wantTurn())
                 .onMessage(Observe.class, this::onObserve)
                 .onMessage(AutopilotSays.class, this::onAutopilotSays)
                 .onSignal(PostStop.class, signal -> onPostStop())
@@ -573,6 +600,30 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             freeze.frozen().completeExceptionally(notNow);
         }
         return this;
+    }
+
+    private Behavior<Command> onInspect(Inspect inspect) {
+        inspect.facts().complete(replica.facts(runtime.nowNanos()));
+        return this;
+    }
+
+    private Behavior<Command> onSeal() {
+        if (!stopped && identity.isActive()) {
+            replica.seal(runtime.nowNanos());
+        }
+        return wantTurn();
+    }
+
+    private Behavior<Command> onTakeOver(TakeOver takeOver) {
+        if (!stopped) {
+            replica.takeOver(takeOver.term(), runtime.nowNanos());
+        }
+        return wantTurn();
+    }
+
+    private Behavior<Command> onObey(Obey obey) {
+        replica.obey(obey.permit());
+        return wantTurn();
     }
 
     private Behavior<Command> onObserve(Observe observe) {

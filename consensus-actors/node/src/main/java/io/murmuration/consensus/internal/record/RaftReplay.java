@@ -248,6 +248,10 @@ public final class RaftReplay {
             core.replacingState(replacing.underWay());
         } else if (next instanceof RaftInput.Campaign) {
             core.campaign(nowNanos);
+        } else if (next instanceof RaftInput.Seal) {
+            core.seal(nowNanos);
+        } else if (next instanceof RaftInput.TakeOver takeOver) {
+            core.takeOver(takeOver.term(), takeOver.change(), nowNanos);
         } else if (next instanceof RaftInput.Transfer transfer) {
             core.transferLeadership(transfer.target(), nowNanos);
         } else if (next instanceof RaftInput.ForgetLeader) {
