@@ -24,9 +24,6 @@ import java.util.TreeSet;
  */
 public final class Departure {
 
-    /** The node asks the leader again after this time. */
-    public static final Duration PAUSE = Duration.ofMillis(50);
-
     /** A learner stays until gossip has told the leader, which could promote it otherwise. */
     private static final long HEARD_NANOS = 600_000_000L;
 

@@ -32,6 +32,10 @@ final class Calls implements ClientEffects {
     /** The cluster of the replica that has answered the call whose {@link Then} runs. */
     long answeredBy;
 
+    /** Why that call has failed; null if it has not. */
+    @Nullable
+    CoordinationException failure;
+
     private final ClientCore core;
     private final Map<Long, Then> open = new HashMap<>();
     private List<String> endpoints = List.of();
@@ -118,19 +122,20 @@ final class Calls implements ClientEffects {
 
     @Override
     public void completed(long call, Response response) {
-        end(call, response);
+        end(call, response, null);
     }
 
     @Override
     public void failed(long call, CoordinationException why) {
         host.world.message(() -> host + " has a failed call: " + why.getMessage());
-        end(call, null);
+        end(call, null, why);
     }
 
-    private void end(long call, @Nullable Response response) {
+    private void end(long call, @Nullable Response response, @Nullable CoordinationException why) {
         long cluster = arrivingFrom;
         host.after(0, () -> {
             answeredBy = cluster;
+            failure = why;
             Objects.requireNonNull(open.remove(call)).take(response);
         });
     }

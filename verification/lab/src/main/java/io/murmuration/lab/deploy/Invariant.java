@@ -9,7 +9,7 @@ public enum Invariant implements Guarantee {
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
     VOTERS_KEPT("a crash never lowers the number of voters"),
     HANDED_OVER("a voter that stops in order and reaches a majority is no voter when it ends"),
-    GRACE("an instance that stops in order ends within its grace period"),
+    GRACE("an instance that stops in order ends within its grace period, unless its heir is receiving the state"),
     PROGRESS("while a majority lives, instances get ready, and the cluster gets its voters and spares"),
     SOUND("nothing throws an exception");
 

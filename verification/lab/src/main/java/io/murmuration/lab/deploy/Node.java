@@ -1,5 +1,6 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
 import io.murmuration.consensus.autopilot.Spares;
 import io.murmuration.consensus.autopilot.Spares.Advice;
 import io.murmuration.consensus.bootstrap.Acceptance;
@@ -25,6 +26,7 @@ import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.lab.raft.Contents;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,7 +65,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
     private @Nullable NodeAdvertisement presented;
     private @Nullable NodeAdvertisement advertised;
     private Stage stage = Stage.STAYING;
-    private @Nullable Handover handover;
+    private @Nullable Leaving handover;
     private boolean ending;
     private boolean stale;
     private boolean refreshDue;
@@ -264,11 +266,11 @@ final class Node extends Host implements TransientBootstrap.Effects {
 
     private void giveUpReplica() {
         note("gives its replica up");
-        handOver(30 * DeployPlan.SECOND).await(outcome -> {
+        handOver(Duration.ofSeconds(30)).await(outcome -> {
             if (!pod.stopping) {
                 handover = null;
                 leaves(Stage.STAYING);
-                if (outcome == Handover.Outcome.OUT) {
+                if (outcome == Outcome.OUT) {
                     world.tally().add(Count.REPLICAS_GIVEN_UP);
                     startOver(new Standing.Empty(false));
                 }
@@ -422,14 +424,14 @@ final class Node extends Host implements TransientBootstrap.Effects {
         changed();
     }
 
-    private Handover handOver(long patienceNanos) {
+    private Leaving handOver(Duration patience) {
         if (handover != null) {
-            handover.end(Handover.Outcome.STAYS);
+            handover.core.end();
         }
-        Handover begun = new Handover(this, patienceNanos);
+        Leaving begun = new Leaving(this, patience);
         handover = begun;
         world.judge.leaves(pod);
-        begun.begin();
+        begun.core.begin(now());
         world.moment(this, Count.FAULTS_IN_HANDOVER);
         return begun;
     }
@@ -437,16 +439,22 @@ final class Node extends Host implements TransientBootstrap.Effects {
     /** SIGTERM: the handover begins, while the workers of the application end. */
     void stop() {
         note("is told to stop");
-        Handover begun = handOver(GRACE * 4 / 5);
+        Leaving begun = handOver(Duration.ofNanos(GRACE * 4 / 5));
         long workers = random.nextLong(random.nextInt(4) == 0 ? 2 * DeployPlan.SECOND : 20 * MILLI);
         after(workers, () -> begun.await(outcome -> after(random.nextLong(20 * MILLI), () -> end(outcome))));
-        after(GRACE, () -> Invariant.GRACE.require(false, () -> this + " still runs"));
+        checkGrace(begun);
     }
 
-    private void end(Handover.Outcome outcome) {
+    private void checkGrace(Leaving begun) {
+        long left = begun.sinceNanos + GRACE - now();
+        Invariant.GRACE.require(left > 0, () -> this + " still runs");
+        after(left, () -> checkGrace(begun));
+    }
+
+    private void end(Outcome outcome) {
         ending = true;
         Replica own = replica;
-        if (own != null && outcome == Handover.Outcome.LAST) {
+        if (own != null && outcome == Outcome.LAST) {
             endCluster(own);
         } else if (own != null && world.hasBackups()) {
             rescue(own);

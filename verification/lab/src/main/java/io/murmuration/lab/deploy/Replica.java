@@ -1,6 +1,7 @@
 package io.murmuration.lab.deploy;
 
 import io.murmuration.consensus.autopilot.JoinRetry;
+import io.murmuration.consensus.autopilot.OwnReplica;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
@@ -26,8 +27,6 @@ import io.murmuration.lab.raft.SnapshotContent;
 import io.murmuration.lab.raft.SnapshotMover;
 import io.murmuration.lab.raft.VirtualDisk;
 import io.murmuration.lab.simulation.Violation;
-import io.murmuration.membership.member.MemberState;
-import io.murmuration.membership.member.MembershipView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
@@ -132,16 +131,8 @@ final class Replica implements GroupEffects, SnapshotMover.Peer {
         node.world.checkBroken();
     }
 
-    /** Returns whether most voters live. A voter that never returns also counts on the dead. */
-    boolean majorityMayAnswer(boolean forGood) {
-        boolean needed = forGood && configuration.isVoter(id());
-        MembershipView view = node.gossip.view();
-        long live = addresses.stream()
-                .filter(each -> configuration.voters().contains(each.replica()))
-                .flatMap(each -> view.member(each.node()).stream())
-                .filter(member -> member.isLive() || (needed && member.state() == MemberState.DEAD))
-                .count();
-        return 2 * live > configuration.voters().size();
+    OwnReplica own() {
+        return new OwnReplica(id(), configuration, addresses);
     }
 
     /** Tells the clients to ask another replica. */

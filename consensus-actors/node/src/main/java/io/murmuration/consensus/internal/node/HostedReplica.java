@@ -4,11 +4,11 @@ import akka.actor.typed.ActorRef;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.autopilot.JoinRetry;
+import io.murmuration.consensus.autopilot.OwnReplica;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.membership.member.Member;
-import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
@@ -55,42 +55,13 @@ final class HostedReplica {
         this.actor = actor;
     }
 
-    /** Returns whether the leader may take this replica's vote when its node leaves. */
-    boolean mayBeRelieved(int wanted) {
-        int voters = configuration.voters().size();
-        return configuration.isJoint()
-                || !configuration.learners().isEmpty()
-                || voters > wanted
-                || (voters == 2 && wanted > 2);
-    }
-
-    List<Long> learners() {
-        return addresses.stream()
-                .map(ReplicaAddress::replica)
-                .filter(configuration::isLearner)
-                .toList();
-    }
-
-    /**
-     * Returns whether most of the voters that it knows are live members.
-     *
-     * @param forGood whether this replica never returns. If it votes, it then also counts on dead
-     *     members, which may only be paused
-     */
-    boolean majorityMayAnswer(MembershipView view, boolean forGood) {
-        boolean needed = forGood && configuration.isVoter(replica);
-        return (needed || !view.isolated())
-                && hasMajority(view, member -> member.isLive() || (needed && member.state() == MemberState.DEAD));
+    OwnReplica own() {
+        return new OwnReplica(replica, configuration, addresses);
     }
 
     /** Returns whether most of the voters that it knows are such members. */
     boolean hasMajority(MembershipView view, Predicate<Member> counts) {
-        long there = addresses.stream()
-                .filter(each -> configuration.voters().contains(each.replica()))
-                .flatMap(each -> view.member(each.node()).stream())
-                .filter(counts)
-                .count();
-        return 2 * there > configuration.voters().size();
+        return own().hasMajority(view, counts);
     }
 
     /** Notes whether the replica takes part, and hears from its group. */

@@ -102,8 +102,9 @@ final class SpareReplica {
             becomeReady();
         }
         HostedReplica store = hosts.hosted(Coordination.STORE);
-        Advice advice =
-                store == null || tree.isWanted() ? Advice.STAY : spares.withReplica(fleet, store.learners(), nowNanos);
+        Advice advice = store == null || tree.isWanted()
+                ? Advice.STAY
+                : spares.withReplica(fleet, store.own().learners(), nowNanos);
         if (advice == Advice.GIVE_UP) {
             LOG.info("this node gives its replica up: enough other instances have one");
             node.giveUpReplica(Duration.ofSeconds(30));

@@ -1,0 +1,301 @@
+package io.murmuration.consensus.autopilot;
+
+import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.membership.member.MembershipView;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until the replicas of a node that leaves are relieved, as {@link Departure} says: that of
+ * the store, and on a transient node then those of applications. Single-threaded.
+ */
+public final class HandoverCore {
+
+    /** What has become of the replica of the store. */
+    public enum Outcome {
+        /** It is still in its group, as a voter or a learner. */
+        STAYS,
+        /** It was removed, or there was none. */
+        OUT,
+        /** It is the only voter, and no other node can take over. */
+        LAST
+    }
+
+    /** The node that leaves. */
+    public interface Node {
+
+        /** Returns the members as it sees them. */
+        MembershipView view();
+
+        /** Returns its replicas; null while it changes its cluster. */
+        @Nullable
+        Replicas replicas();
+
+        /** Returns whether it has accepted to found a cluster that has not started here yet. */
+        boolean isFounding();
+
+        /** Advertises how far the node has come. */
+        void leaves(Stage stage);
+
+        /** Passes the time to {@code input} after a delay, on the thread of the core. */
+        void after(Duration delay, LongConsumer input);
+
+        /** The time limit has restarted, because an heir receives the state. */
+        void extended();
+
+        /** Tells the operator what a replica has been waiting for, once for each reason. */
+        void waits(String group, String reason);
+
+        /** Tells the operator that a replica stops although it was not relieved. */
+        void notRelieved(String group, String reason);
+
+        /** Tells the operator that the state of an application's group ends with this node. */
+        void lastOf(String group);
+
+        /** The handover has ended. This is called once. */
+        void ended(Outcome outcome);
+    }
+
+    /** The replicas that a node has in one cluster. */
+    public interface Replicas {
+
+        /** Returns that of the store; null if none runs. */
+        @Nullable
+        Replica store();
+
+        /** Returns those of applications. */
+        List<Replica> others();
+
+        /** Returns whether a replica of the store has started, even if it has ended since. */
+        boolean hasBegun();
+
+        /** Returns whether the replica of the store has ended while it was in its group. */
+        boolean hasLostStore();
+
+        /** Returns whether the state can outlive all replicas. */
+        boolean hasBackups();
+
+        /** Stops the replica of the store, which was removed for good. */
+        void releaseStore();
+    }
+
+    /**
+     * One replica of the node.
+     *
+     * @param own gives what it has published last
+     */
+    public record Replica(String group, Supplier<OwnReplica> own, GroupCalls calls) {}
+
+    /** The node asks the leader again after this time. */
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration SLOW_ANSWER = Duration.ofSeconds(3);
+
+    /** Reasons for waiting that end sooner are not told. */
+    private static final long TOLD_AFTER_NANOS = 1_000_000_000L;
+
+    private final Node node;
+    private final Goal goal;
+    private final long patienceNanos;
+    private @Nullable Outcome outcome;
+    private long untilNanos;
+    private boolean awaited;
+    private int groups;
+
+    /**
+     * Creates a handover that has not begun.
+     *
+     * @param patience for how long the node waits for others
+     */
+    public HandoverCore(Node node, Goal goal, Duration patience) {
+        this.node = node;
+        this.goal = goal;
+        patienceNanos = patience.toNanos();
+    }
+
+    /** Advertises that the node leaves, and starts the time limit. */
+    public void begin(long nowNanos) {
+        untilNanos = nowNanos + patienceNanos;
+        node.leaves(Stage.LEAVING);
+        leaveStore(nowNanos);
+    }
+
+    /** The node needs the store no longer. Until now, a last voter would still hand over. */
+    public void await() {
+        awaited = true;
+    }
+
+    /** Ends the handover where it is, unless it has ended. */
+    public void end() {
+        end(Outcome.STAYS);
+    }
+
+    private void end(Outcome reached) {
+        if (outcome == null) {
+            outcome = reached;
+            node.ended(reached);
+        }
+    }
+
+    private void leaveStore(long now) {
+        if (outcome != null) {
+            return;
+        }
+        Replicas replicas = node.replicas();
+        Replica store = replicas == null ? null : replicas.store();
+        if (replicas != null
+                && store != null
+                && (goal.isTransient() || store.own().get().mayBeRelieved(goal.voters()))) {
+            new Wait(replicas, store, true, now).look();
+        } else if (replicas == null || !goal.isTransient() || replicas.hasLostStore()) {
+            end(Outcome.STAYS);
+        } else if (node.isFounding() && now - untilNanos < 0) {
+            // The other founders count on its vote, until the proposer gives up.
+            node.after(PAUSE, this::leaveStore);
+        } else if (awaited || replicas.hasBegun()) {
+            leaveGroups(replicas, now);
+        } else {
+            // A founding that is under way may still give this node a replica.
+            node.after(PAUSE, this::leaveStore);
+        }
+    }
+
+    private void leaveGroups(Replicas replicas, long now) {
+        node.leaves(Stage.OUT);
+        List<Replica> others = replicas.others();
+        groups = others.size();
+        if (groups == 0) {
+            end(Outcome.OUT);
+        }
+        others.forEach(each -> new Wait(replicas, each, false, now).look());
+    }
+
+    /** The wait of one replica. */
+    private final class Wait {
+
+        private final Replicas replicas;
+        private final Replica replica;
+        private final boolean isStore;
+        private final Departure departure;
+        private Duration answer = ANSWER;
+        private String reason = "";
+        private String told = "";
+        private long sinceNanos;
+
+        Wait(Replicas replicas, Replica replica, boolean isStore, long now) {
+            this.replicas = replicas;
+            this.replica = replica;
+            this.isStore = isStore;
+            departure = new Departure(replica.own().get().id(), goal.isTransient(), now, Math.max(0, untilNanos - now));
+        }
+
+        /** The status is taken after the read, so it is not that of a former leader. */
+        void look() {
+            GroupCalls calls = replica.calls();
+            calls.readPause(answer, (pause, failure, now) -> {
+                if (failure != null) {
+                    looked(null, false, now);
+                } else {
+                    calls.status(GroupCalls.LEADER, answer, (status, none, at) -> looked(status, pause != null, at));
+                }
+            });
+        }
+
+        private void lookLater() {
+            node.after(PAUSE, now -> look());
+        }
+
+        private void looked(@Nullable GroupStatus status, boolean paused, long now) {
+            if (outcome != null) {
+                return;
+            }
+            MembershipView view = node.view();
+            boolean slow = status == null
+                    && untilNanos - now > SLOW_ANSWER.toNanos() * 2
+                    && replica.own().get().majorityMayAnswer(view, goal.isTransient());
+            if (slow) {
+                departure.majorityLives(now);
+            }
+            answer = slow ? SLOW_ANSWER : status == null ? ANSWER : answer;
+            Step step = status == null ? departure.unanswered(now) : next(status, view, paused, now);
+            switch (step.deed()) {
+                case NOTHING -> relieved(now);
+                case ALONE -> alone();
+                case PROMOTE -> change(id -> new Request.PromoteReplica(id, step.replica()));
+                case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
+                case REMOVE -> change(id -> new Request.RemoveReplica(id, step.replica()));
+                case ASK, WAIT -> {
+                    tell(now);
+                    lookLater();
+                }
+            }
+        }
+
+        private Step next(GroupStatus status, MembershipView view, boolean paused, long now) {
+            GroupView group = GroupView.of(status, view, new AbsenceTracker(), goal, isStore);
+            if (goal.isTransient()
+                    && !replicas.hasBackups()
+                    && departure.extendForHeir(status.replicas(), group, now)) {
+                untilNanos = now + patienceNanos;
+                node.extended();
+            }
+            Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
+            return departure.next(status, group, fleet, paused, now);
+        }
+
+        /** The next status shows whether the change was made. */
+        private void change(LongFunction<Request> request) {
+            replica.calls().change(GroupCalls.LEADER, request, SLOW_ANSWER, (done, failure, now) -> lookLater());
+        }
+
+        private void tell(long now) {
+            if (!departure.why().equals(reason)) {
+                reason = departure.why();
+                sinceNanos = now;
+            } else if (!reason.equals(told) && now - sinceNanos >= TOLD_AFTER_NANOS) {
+                told = reason;
+                node.waits(replica.group(), reason);
+            }
+        }
+
+        private void relieved(long now) {
+            if (!departure.isRemoved() && !departure.why().isEmpty()) {
+                node.notRelieved(replica.group(), departure.why());
+            }
+            if (!isStore) {
+                leftGroup();
+            } else if (goal.isTransient() && departure.isRemoved()) {
+                replicas.releaseStore();
+                leaveGroups(replicas, now);
+            } else {
+                end(Outcome.STAYS);
+            }
+        }
+
+        private void alone() {
+            if (!isStore) {
+                node.lastOf(replica.group());
+                leftGroup();
+            } else if (awaited) {
+                end(Outcome.LAST);
+            } else {
+                lookLater();
+            }
+        }
+
+        private void leftGroup() {
+            if (--groups == 0) {
+                end(Outcome.OUT);
+            }
+        }
+    }
+}
