@@ -1,8 +1,6 @@
 package io.murmuration.lab.deploy;
 
-import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
-import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.client.ClientCore;
@@ -11,7 +9,6 @@ import io.murmuration.consensus.client.ClientSettings;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.session.SessionState;
-import io.murmuration.consensus.store.StoreCodec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,11 +72,6 @@ final class Calls implements ClientEffects {
 
     void write(byte[] command, long withinNanos, Then then) {
         began(core.command(command, host.now() + withinNanos, host.now()), then);
-    }
-
-    /** Reads whether the autopilot is paused, which needs a majority. Nothing pauses it here. */
-    void confirmLeader(long withinNanos, Then then) {
-        read(StoreCodec.encode(Op.Range.of(Bytes.of("paused"))), withinNanos, then);
     }
 
     private void began(long call, Then then) {

@@ -137,7 +137,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
                 refreshDue = false;
                 refresh();
                 if (replica != null) {
-                    replica.pilot.lookSoon();
+                    replica.pilot.membersChanged();
                 }
             });
         }

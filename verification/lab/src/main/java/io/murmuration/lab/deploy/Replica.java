@@ -1,7 +1,9 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.autopilot.AutopilotCore;
 import io.murmuration.consensus.autopilot.JoinRetry;
 import io.murmuration.consensus.autopilot.OwnReplica;
+import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
@@ -27,6 +29,8 @@ import io.murmuration.lab.raft.SnapshotContent;
 import io.murmuration.lab.raft.SnapshotMover;
 import io.murmuration.lab.raft.VirtualDisk;
 import io.murmuration.lab.simulation.Violation;
+import io.murmuration.membership.member.MembershipView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
@@ -34,15 +38,16 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link GroupReplica} of a node, as the actors of the product do. */
-final class Replica implements GroupEffects, SnapshotMover.Peer {
+final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.Node {
 
     private static final long TICK = 50 * DeployPlan.MILLI;
+    private static final long PILOT_TICKS = AutopilotCore.TICK.toNanos() / TICK;
     private static final long BACKUP_TICKS = 10 * DeployPlan.SECOND / TICK;
 
     final long cluster;
     final ReplicaAddress self;
     final GroupReplica core;
-    final Pilot pilot;
+    final AutopilotCore pilot;
     final JoinRetry admission = new JoinRetry();
     Configuration configuration = Configuration.EMPTY;
     List<ReplicaAddress> addresses = List.of();
@@ -73,7 +78,9 @@ final class Replica implements GroupEffects, SnapshotMover.Peer {
                 disk.log(),
                 this);
         mover = new SnapshotMover(this, 1 << 16);
-        pilot = new Pilot(node, this);
+        StoreCalls calls = new StoreCalls(node.calls, () -> running);
+        pilot = new AutopilotCore(
+                this, node.world.plan().goal(), new AutopilotCore.Group(true, cluster, self.endpoint(), calls));
         core.start(node.random.nextLong(), node.now());
         after(0, this::tick);
     }
@@ -92,8 +99,8 @@ final class Replica implements GroupEffects, SnapshotMover.Peer {
         core.tick(node.now());
         mover.tick();
         turn();
-        if (++ticks % 20 == 0) {
-            pilot.tick();
+        if (++ticks % PILOT_TICKS == 0) {
+            pilot.tick(node.now());
         }
         if (ticks % BACKUP_TICKS == 0 && node.world.hasBackups() && pilot.leads() && !node.isEnding()) {
             FrozenGroup frozen = core.freeze();
@@ -263,5 +270,46 @@ final class Replica implements GroupEffects, SnapshotMover.Peer {
     @Override
     public void stop(String reason) {
         node.world.broke(new Violation(Invariant.SOUND, node + " stops: " + reason));
+    }
+
+    @Override
+    public MembershipView view() {
+        return node.gossip.view();
+    }
+
+    @Override
+    public void wakeAfter(Duration delay) {
+        after(delay.toNanos(), pilot::wake);
+    }
+
+    @Override
+    public void report(AutopilotReport report) {
+        node.world.message(() -> node + " reports " + report);
+    }
+
+    @Override
+    public void news(String step, List<String> warnings) {
+        // Nobody listens, and the steps and warnings are noted below.
+    }
+
+    @Override
+    public void warn(String warning) {
+        node.world.message(() -> node + " warns: " + warning);
+    }
+
+    @Override
+    public void stepBegins(String step, String group) {
+        node.note("autopilot: " + step);
+        node.world.moment(node, Count.FAULTS_IN_HANDOVER);
+    }
+
+    @Override
+    public void stepFailed(String step, Throwable failure) {
+        node.note("autopilot step failed: " + failure.getMessage());
+    }
+
+    @Override
+    public void lookFailed(Throwable failure) {
+        node.world.message(() -> node + " cannot read the status of its group");
     }
 }
