@@ -245,11 +245,11 @@ public final class Arbitration implements Permit {
     /** Returns what two instances have in common if they have read the same record; else 0. */
     public long mark() {
         ClusterRecord record = calls.record();
-        return record == null || !isCurrent() ? 0 : placeMark() << 16 | (Long.hashCode(record.store) & 0xffff);
+        return record == null || !isCurrent() ? 0 : placeMark() << 8 | (record.store & 0xff);
     }
 
     private long placeMark() {
-        return 1 + (settings.place() & 0x7fff);
+        return 1 + Math.floorMod(settings.place(), 0xff);
     }
 
     private boolean hadRecord() {
@@ -323,7 +323,7 @@ public final class Arbitration implements Permit {
             phase = situation.cluster() == 0 ? Phase.FOUNDING : Phase.SERVING;
             othersHaveRecord |= situation.fleet().instances().stream()
                     .anyMatch(each -> each.advertisement().clusterId() == situation.cluster()
-                            && each.advertisement().arbiterMark() >>> 16 == placeMark());
+                            && each.advertisement().arbiterMark() >>> 8 == placeMark());
         } else {
             seen = new Situation(seen.cluster(), List.of(), situation.fleet(), situation.survey());
         }
@@ -611,7 +611,7 @@ public final class Arbitration implements Permit {
         if (store.level() < FeatureLevel.ARBITER || !(hasGoneBack || isFree)) {
             return null;
         }
-        ClusterRecord next = ClusterRecord.after(record, seen.cluster());
+        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), random.nextLong());
         next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
         return next;
     }
@@ -704,7 +704,7 @@ public final class Arbitration implements Permit {
     }
 
     private ClusterRecord first(@Nullable ClusterRecord former, long cluster) {
-        ClusterRecord next = ClusterRecord.after(former, cluster);
+        ClusterRecord next = ClusterRecord.after(former, cluster, random.nextLong());
         next.leaseMillis = settings.leaseMillis();
         next.waitMillis = next.permitMillis();
         next.quiet = next.quiet.max(QuietTimes.LEAST);

@@ -78,9 +78,9 @@ public final class ClusterRecord {
     }
 
     /** Returns the first record of a store, or that of the cluster that follows another. */
-    static ClusterRecord after(@Nullable ClusterRecord former, long cluster) {
+    static ClusterRecord after(@Nullable ClusterRecord former, long cluster, long random) {
         ClusterRecord next = new ClusterRecord();
-        next.store = former == null ? cluster : former.store;
+        next.store = former == null ? random : former.store;
         next.generation = former == null ? 1 : former.generation + 1;
         next.cluster = cluster;
         if (former != null) {

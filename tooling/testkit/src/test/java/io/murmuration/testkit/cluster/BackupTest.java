@@ -3,6 +3,7 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Backup.Summary;
 import io.murmuration.consensus.Coordination;
@@ -114,7 +115,7 @@ class BackupTest {
                     .toList();
             long micros = 1_798_286_400_000_000L;
             TransientFounding founding =
-                    new TransientFounding(77, founders, micros, () -> new ByteArrayInputStream(file), true);
+                    new TransientFounding(77, founders, micros, () -> new ByteArrayInputStream(file), true, QuietTimes.NONE);
             Acceptance acceptance = new Acceptance(cluster.node(1).name(), 77, founders);
 
             cluster.nodes().forEach(cluster.faults()::crash);

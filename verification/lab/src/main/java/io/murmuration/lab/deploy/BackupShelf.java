@@ -1,5 +1,6 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -63,7 +64,7 @@ final class BackupShelf {
                             acceptance.replicas(),
                             origin.startMicros(),
                             saved == null ? null : () -> new ByteArrayInputStream(saved.bytes()),
-                            origin.isFinal())
+                            origin.isFinal(), QuietTimes.NONE)
                     .snapshot();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

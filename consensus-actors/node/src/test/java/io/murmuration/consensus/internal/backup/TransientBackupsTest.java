@@ -9,6 +9,13 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.internal.backup.TransientBackups.Written;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -29,7 +36,7 @@ class TransientBackupsTest {
     private Path folder;
 
     private TransientBackups shop(int kept) {
-        return new TransientBackups(folder, "shop", kept);
+        return new TransientBackups(new FolderArbiter(folder), "shop", kept);
     }
 
     private static Backup backup(long revision, long index, long second, Chunks content) {
@@ -52,28 +59,24 @@ class TransientBackupsTest {
         }
     }
 
-    private static Path saveFinal(TransientBackups backups, Backup backup) throws IOException {
-        Path file = backups.save(backup);
-        backups.markFinal(file);
-        return file;
+    /** Saves a backup as a leader does whose record then names it. */
+    private Path save(TransientBackups backups, Backup backup) throws IOException {
+        Written written = backups.save(backup, bytes -> {});
+        backups.deleteSurplus(written);
+        return folder.resolve(written.saved().file());
     }
 
-    @Test
-    void aBackupThatIsLargerThanTheHeapIsRefused() throws IOException {
-        long bytes = Files.size(shop(2).save(backup(7, 0)));
-        Best best = shop(2).best().orElseThrow();
-
-        shop(2).checkFits(best, bytes);
-        assertThatThrownBy(() -> shop(2).checkFits(best, bytes - 1))
-                .isInstanceOf(IOException.class)
-                .hasMessageContainingAll(best.name(), "heap");
+    private Path saveFinal(TransientBackups backups, Backup backup) throws IOException {
+        Path file = save(backups, backup);
+        backups.markFinal(name(file));
+        return file;
     }
 
     @Test
     void everyByteThatIsWrittenOrReadBackCountsAsProgress() throws IOException {
         long[] moved = {0};
 
-        Path file = shop(2).save(backup(7, 0), bytes -> moved[0] += bytes);
+        Path file = folder.resolve(shop(2).save(backup(7, 0), bytes -> moved[0] += bytes).saved().file());
 
         assertThat(moved[0]).isEqualTo(2 * Files.size(file));
     }
@@ -81,78 +84,50 @@ class TransientBackupsTest {
     @Test
     void theHighestRevisionsOfSuccessiveClustersAreKeptWhateverTheClocksSay() throws IOException {
         saveFinal(shop(2), backup(9, 50));
-        Path second = shop(2).save(backup(10, 40));
-        Path best = shop(2).save(backup(100, 30));
+        Path second = save(shop(2), backup(10, 40));
+        Path best = save(shop(2), backup(100, 30));
 
         assertThat(files()).containsExactlyInAnyOrder(name(second), name(best));
         assertThat(name(best)).isEqualTo("murmuration-shop.20260102T120030000Z.r100.i1.backup");
-        shop(1).save(backup(11, 60));
-        assertThat(shop(1).best()).contains(new Best(name(best), 100, false, NOON.plusSeconds(30)));
+        save(shop(1), backup(11, 60));
+        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name(best), false, NOON.plusSeconds(30));
         assertThat(shop(1).newest()).contains(NOON.plusSeconds(30));
     }
 
     @Test
     void atEqualRevisionsTheLaterEntryWinsAndThenTheFinalBackup() throws IOException {
-        shop(9).save(backup(5, 7, 90, () -> null));
-        Path later = shop(9).save(backup(5, 8, 80, () -> null));
-        assertThat(shop(9).best()).map(Best::name).contains(name(later));
+        save(shop(9), backup(5, 7, 90, () -> null));
+        Path later = save(shop(9), backup(5, 8, 80, () -> null));
+        assertThat(shop(9).best(null)).map(Best::name).contains(name(later));
 
         Path last = saveFinal(shop(9), backup(5, 8, 70, () -> null));
-        assertThat(shop(9).best()).map(Best::name).contains(name(last));
+        assertThat(shop(9).best(null)).map(Best::name).contains(name(last));
     }
 
     @Test
     void aClusterThatEndsAfterItsSuccessorBeganDoesNotEndThatOne() throws IOException {
         long former = 1L << 32;
         long present = 2L << 32;
-        shop(1).began(former);
-        shop(1).began(present);
+        shop(1).clusters().began(former);
+        shop(1).clusters().began(present);
 
-        shop(1).ended(former);
+        shop(1).clusters().ended(former);
 
-        assertThat(shop(1).isOver(former)).isTrue();
-        assertThat(shop(1).isOver(present)).isFalse();
-        shop(1).ended(present);
-        assertThat(shop(1).isOver(present)).isTrue();
-    }
-
-    /** A cluster that was restored, or came from volumes, has no founder that records it. */
-    @Test
-    void anUnrecordedClusterNeverBecomesTheSuccessorOfThePresentOne() throws IOException {
-        long unrecorded = 1L << 32;
-        long present = 2L << 32;
-        shop(1).began(present);
-
-        shop(1).adopt(unrecorded);
-        shop(1).ended(unrecorded);
-
-        assertThat(shop(1).isOver(present)).isFalse();
-        assertThat(shop(1).isOver(unrecorded)).isTrue();
-    }
-
-    @Test
-    void theOldestBackupsMakeRoomInAFullFolderButNeverTheBest() throws IOException {
-        long size = Files.size(shop(9).save(backup(1, 1)));
-        Path second = shop(9).save(backup(2, 2));
-        Path third = shop(9).save(backup(3, 3));
-
-        Path fourth = new TransientBackups(folder, "shop", 9, () -> size).save(backup(4, 4));
-        assertThat(files()).containsExactly(name(second), name(third), name(fourth));
-
-        Path fifth = new TransientBackups(folder, "shop", 9, () -> 0).save(backup(5, 5));
-        Path sixth = new TransientBackups(folder, "shop", 9, () -> 0).save(backup(6, 6));
-        assertThat(files()).containsExactly(name(fifth), name(sixth));
+        assertThat(shop(1).clusters().isOver(former)).isTrue();
+        assertThat(shop(1).clusters().isOver(present)).isFalse();
+        shop(1).clusters().ended(present);
+        assertThat(shop(1).clusters().isOver(present)).isTrue();
     }
 
     @Test
     void aBackupIsFinalUntilAClusterIsFoundedFromIt() throws IOException {
         String name = name(saveFinal(shop(1), backup(5, 0)));
-        assertThat(shop(1).best()).contains(new Best(name, 5, true, NOON));
+        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name, true, NOON);
 
         shop(1).foundedFrom(name);
         shop(1).foundedFrom(name);
 
-        assertThat(shop(1).best()).contains(new Best(name, 5, false, NOON));
+        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name, false, NOON);
         try (InputStream in = shop(1).open(name)) {
             assertThat(Backup.verify(in).head().taken()).isEqualTo(NOON);
         }
@@ -165,64 +140,49 @@ class TransientBackupsTest {
         BackupFolder others = new BackupFolder(folder, 1, 1);
         others.save(backup(1, 0));
         for (int i = 0; i < clusters.size(); i++) {
-            TransientBackups backups = new TransientBackups(folder, clusters.get(i), 1);
-            assertThat(backups.best()).isEmpty();
-            backups.save(backup(100 + i, 0));
+            TransientBackups backups = new TransientBackups(new FolderArbiter(folder), clusters.get(i), 1);
+            assertThat(backups.best(null)).isEmpty();
+            save(backups, backup(100 + i, 0));
         }
         others.save(backup(1, 1));
 
         assertThat(files()).hasSize(clusters.size() + 1).contains("murmuration-1-20260102T120001000Z.backup");
         for (int i = 0; i < clusters.size(); i++) {
-            TransientBackups backups = new TransientBackups(folder, clusters.get(i), 1);
-            Best best = backups.best().orElseThrow();
-            assertThat(best.revision()).isEqualTo(100 + i);
+            TransientBackups backups = new TransientBackups(new FolderArbiter(folder), clusters.get(i), 1);
+            Best best = backups.best(null).orElseThrow();
+            assertThat(best.saved().cluster()).isEqualTo(100 + i);
             backups.open(best.name()).close();
         }
     }
 
     @Test
     void aDamagedBestBackupIsAnErrorAlthoughAnOlderOneIsWhole() throws IOException {
-        shop(9).save(backup(5, 0));
-        Path best = shop(9).save(backup(6, 1));
+        save(shop(9), backup(5, 0));
+        Path best = save(shop(9), backup(6, 1));
         Files.write(best, new byte[0]);
 
-        assertThatIOException().isThrownBy(shop(9)::best).withMessageContainingAll(name(best), "truncated", "move it");
+        assertThatIOException().isThrownBy(() -> shop(9).best(null)).withMessageContainingAll(name(best), "truncated", "move it");
         Files.delete(best);
-        assertThat(shop(9).best()).map(Best::revision).contains(5L);
-    }
-
-    @Test
-    void aMissingFolderIsEmptyOnlyIfItCanBeCreated() throws IOException {
-        assertThat(new TransientBackups(folder.resolve("a/b"), "shop", 1).best())
-                .isEmpty();
-        shop(1).checkWritable();
-        assertThat(files()).containsExactly("a");
-
-        Path file = Files.createFile(folder.resolve("file"));
-        for (Path impossible : List.of(file, file.resolve("below"))) {
-            TransientBackups backups = new TransientBackups(impossible, "shop", 1);
-            assertThatIOException().isThrownBy(backups::best).withMessageContaining("cannot be created or read");
-            assertThatIOException().isThrownBy(backups::checkWritable).withMessageContaining("cannot be written");
-        }
+        assertThat(shop(9).best(null)).map(found -> found.saved().cluster()).contains(5L);
     }
 
     @Test
     void aFileOfAnOperatorCountsByItsRevisionAndIsNeverDeleted() throws IOException {
         Path imported = folder.resolve("murmuration-shop.import.backup");
-        BackupFolder.writeChecked(backup(7, 0), imported, bytes -> {});
-        assertThat(shop(1).best()).contains(new Best(name(imported), 7, false, NOON));
+        Files.move(save(shop(1), backup(7, 0)), imported);
+        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name(imported), false, NOON);
         shop(1).foundedFrom(name(imported));
 
-        shop(1).save(backup(8, 1));
+        save(shop(1), backup(8, 1));
 
-        assertThat(shop(1).best()).map(Best::revision).contains(8L);
+        assertThat(shop(1).best(null)).map(found -> found.saved().cluster()).contains(8L);
         Files.move(imported, folder.resolve("murmuration-shop.my copy.backup"));
-        assertThatIOException().isThrownBy(shop(1)::best).withMessageContaining("invalid name");
+        assertThatIOException().isThrownBy(() -> shop(1).best(null)).withMessageContaining("invalid name");
     }
 
     @Test
     void aNameFromAnotherNodeMustBeThatOfABackupOfThisCluster() throws IOException {
-        String foreign = name(saveFinal(new TransientBackups(folder, "other", 1), backup(5, 0)));
+        String foreign = name(saveFinal(new TransientBackups(new FolderArbiter(folder), "other", 1), backup(5, 0)));
         for (String name : List.of(foreign, "", "murmuration-shop./../" + foreign, "murmuration-shop.a.tmp")) {
             assertThatIOException().isThrownBy(() -> shop(1).open(name)).withMessageContaining("is not the name");
             assertThatIOException().isThrownBy(() -> shop(1).foundedFrom(name));
@@ -233,31 +193,71 @@ class TransientBackupsTest {
                 .withMessageContaining("the same backup folder");
     }
 
+    private static ClusterRecord record(long cluster, Path backup, long ofCluster) {
+        String text = String.join(
+                "\n",
+                "murmuration-record 1",
+                "generation 1",
+                "cluster " + Long.toHexString(cluster),
+                "backup " + name(backup) + " " + Long.toHexString(ofCluster) + " 1 1",
+                "whole true",
+                "end");
+        return ClusterRecord.decode(text.getBytes(StandardCharsets.UTF_8));
+    }
+
     @Test
-    void leftoversAreBoundedButTheFileOfAnotherWriterStays() throws IOException {
-        Instant now = Files.getLastModifiedTime(folder).toInstant();
-        for (int i = 1; i <= 20; i++) {
-            Path left = Files.createFile(folder.resolve("murmuration-shop.left" + i + ".tmp"));
-            Files.setLastModifiedTime(left, FileTime.from(now.minusSeconds(60L * i)));
-        }
-        for (String old : List.of("murmuration-shop.old.probe", "murmuration-shop.old.final")) {
-            Files.setLastModifiedTime(Files.createFile(folder.resolve(old)), FileTime.fromMillis(0));
-        }
-        Chunks slow = () -> {
-            try {
-                shop(9).save(backup(6, 1));
-                return null;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+    void aBackupAfterTheRecordedOneCountsOnlyIfTheRecordedClusterHasWrittenIt() throws IOException {
+        Path older = save(shop(9), backup(4, 0));
+        Path recorded = save(shop(9), backup(5, 1));
+        Path ofSix = save(shop(9), backup(6, 2));
+        save(shop(9), backup(7, 3));
+
+        assertThat(shop(9).best(record(5, recorded, 5)).orElseThrow())
+                .extracting(Best::name, Best::isFinal)
+                .containsExactly(name(recorded), true);
+        assertThat(shop(9).best(record(6, recorded, 5)).orElseThrow())
+                .extracting(Best::name, Best::isFinal)
+                .containsExactly(name(ofSix), false);
+        Files.delete(recorded);
+        assertThat(shop(9).best(record(5, recorded, 5)).orElseThrow())
+                .extracting(Best::name, Best::isFinal)
+                .containsExactly(name(older), false);
+    }
+
+    @Test
+    void noBackupIsDeletedBeforeTheRecordNamesTheNewOne() throws IOException {
+        Path first = save(shop(1), backup(1, 0));
+
+        Written second = shop(1).save(backup(2, 1), bytes -> {});
+
+        assertThat(first).exists();
+        assertThat(second.surplus()).containsExactly(name(first));
+    }
+
+    @Test
+    void theOldestBackupsMakeRoomInAFullFolderButNeverTheBest() throws IOException {
+        save(shop(9), backup(1, 1));
+        Path second = save(shop(9), backup(2, 2));
+        Path third = save(shop(9), backup(3, 3));
+
+        Path fourth = save(withRoomFor(3), backup(4, 4));
+        assertThat(files()).containsExactly(name(second), name(third), name(fourth));
+
+        assertThatIOException().isThrownBy(() -> save(withRoomFor(1), backup(5, 5)));
+        assertThat(files()).containsExactly(name(fourth));
+    }
+
+    private TransientBackups withRoomFor(int backups) {
+        Arbiter real = new FolderArbiter(folder);
+        InvocationHandler small = (proxy, method, arguments) -> {
+            if (method.getName().equals("put") && files().size() >= backups) {
+                throw new IOException("No space left on device");
             }
+            return method.invoke(real, arguments);
         };
-
-        shop(9).save(backup(5, 1, 0, slow));
-
-        assertThat(files()).filteredOn(name -> name.endsWith(".backup")).hasSize(2);
-        assertThat(files())
-                .filteredOn(name -> !name.endsWith(".backup"))
-                .containsExactly(
-                        "murmuration-shop.left1.tmp", "murmuration-shop.left2.tmp", "murmuration-shop.left3.tmp");
+        return new TransientBackups(
+                (Arbiter) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Arbiter.class}, small),
+                "shop",
+                9);
     }
 }

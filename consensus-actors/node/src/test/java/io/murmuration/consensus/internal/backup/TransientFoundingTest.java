@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Bytes;
@@ -69,7 +70,7 @@ class TransientFoundingTest {
     }
 
     private static TransientFounding from(TransientFounding.Source backup) {
-        return new TransientFounding(CLUSTER, FOUNDERS, NOON, backup, false);
+        return new TransientFounding(CLUSTER, FOUNDERS, NOON, backup, false, QuietTimes.NONE);
     }
 
     private static NodeDirectory accepted(MemoryDirectory disk) {
@@ -131,12 +132,12 @@ class TransientFoundingTest {
 
     @Test
     void withoutABackupTheStoreIsEmptyAndBeginsAtTheClock() throws IOException {
-        Read first = Read.of(new TransientFounding(CLUSTER, FOUNDERS, NOON, null, false).snapshot());
+        Read first = Read.of(new TransientFounding(CLUSTER, FOUNDERS, NOON, null, false, QuietTimes.NONE).snapshot());
         List<ReplicaAddress> sorted = List.of(founder(1), founder(2), founder(3));
 
         assertThat(first.meta()).isEqualTo(new SnapshotMeta(1, 1, Configuration.of(1, 2, 3)));
         assertThat(first.state()).containsExactly(NOON, FeatureLevel.NEWEST, List.of());
-        assertThat(Read.of(new TransientFounding(CLUSTER, sorted, NOON, null, false).snapshot()))
+        assertThat(Read.of(new TransientFounding(CLUSTER, sorted, NOON, null, false, QuietTimes.NONE).snapshot()))
                 .isEqualTo(first);
     }
 
@@ -204,7 +205,7 @@ class TransientFoundingTest {
     void aFounderOfAnEarlierReleaseIsRefused() {
         List<ReplicaAddress> mixed = List.of(founder(1), founder(2).atLevel(FeatureLevel.ETCD));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TransientFounding(CLUSTER, mixed, NOON, null, false))
+                .isThrownBy(() -> new TransientFounding(CLUSTER, mixed, NOON, null, false, QuietTimes.NONE))
                 .withMessageContaining("feature level 11");
     }
 }

@@ -13,7 +13,6 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.internal.client.Timing;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -66,10 +65,10 @@ class BackupActorTest {
             }
 
             @Override
-            public Path save(Backup backup) {
+            public String save(Backup backup) {
                 now.addAndGet(Duration.ofSeconds(takesSeconds).toNanos());
                 timers.headMap(now.get()).values().forEach(Runnable::run);
-                return Path.of("shop.backup");
+                return "shop.backup";
             }
         };
         BackupActor.Parts parts = new BackupActor.Parts(

@@ -12,6 +12,7 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
@@ -78,6 +79,16 @@ class NodeRecoveryTest {
 
     /** A node that only answers. */
     private final class Answering implements NodeRecovery.Node, Transport {
+
+        @Override
+        public String whyNotRecover() {
+            return "";
+        }
+
+        @Override
+        public QuietTimes quietTimes() {
+            return QuietTimes.NONE;
+        }
 
         @Override
         public void answer(long connection, Packet packet) {
