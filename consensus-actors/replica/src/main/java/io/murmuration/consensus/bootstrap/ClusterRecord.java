@@ -100,6 +100,10 @@ public final class ClusterRecord {
         return generation;
     }
 
+    public long leaseMillis() {
+        return leaseMillis;
+    }
+
     public State state() {
         return state;
     }

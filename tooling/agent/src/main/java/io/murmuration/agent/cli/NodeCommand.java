@@ -175,6 +175,13 @@ final class NodeCommand implements Callable<Integer> {
     private @Nullable Path backupDir;
 
     @Option(
+            names = "--arbiter",
+            paramLabel = "URL",
+            description = "With --transient: a folder, a JDBC URL or s3://BUCKET/PREFIX that holds the backups,"
+                    + " and lets the store recover by itself.")
+    private @Nullable String arbiter;
+
+    @Option(
             names = "--client",
             description = "Use the store, locks and elections of the other nodes: store nothing, do not vote.")
     private boolean client;
@@ -328,7 +335,7 @@ final class NodeCommand implements Callable<Integer> {
     private ConsensusOptions consensusOptions() {
         try {
             Integer voters = expect == null && !initialMembers.isEmpty() ? (Integer) initialMembers.size() : expect;
-            return new ConsensusOptions(data, memory, voters, raft, initialMembers, client, isTransient, backupDir);
+            return new ConsensusOptions(data, memory, voters, raft, initialMembers, client, isTransient, backupDir, arbiter);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param client whether the node stores nothing and does not vote, which excludes all others
  * @param isTransient whether the node never comes back after it has stopped
  * @param backups the folder for backups
+ * @param arbiter the URL of the arbiter of a transient node
  */
 public record ConsensusOptions(
         @Nullable Path data,
@@ -29,7 +30,8 @@ public record ConsensusOptions(
         List<String> initialMembers,
         boolean client,
         boolean isTransient,
-        @Nullable Path backups) {
+        @Nullable Path backups,
+        @Nullable String arbiter) {
 
     /** No option was given. */
     public static final ConsensusOptions NONE = new ConsensusOptions(null, false, null, null, List.of());
@@ -54,13 +56,16 @@ public record ConsensusOptions(
             @Nullable HostPort bind,
             List<String> initialMembers,
             boolean client) {
-        this(data, memory, expect, bind, initialMembers, client, false, null);
+        this(data, memory, expect, bind, initialMembers, client, false, null, null);
     }
 
     public ConsensusOptions {
         if (client && (isTransient || backups != null)) {
             throw new IllegalArgumentException(
                     "--client excludes --transient and --backup-dir: a client stores nothing");
+        }
+        if (client && arbiter != null) {
+            throw new IllegalArgumentException("--client excludes --arbiter: a client stores nothing");
         }
         initialMembers = List.copyOf(initialMembers);
         if (memory && data != null) {
@@ -82,6 +87,9 @@ public record ConsensusOptions(
         if (backups != null) {
             settings.put(
                     ROOT + "backup.dir", backups.toAbsolutePath().normalize().toString());
+        }
+        if (arbiter != null) {
+            settings.put(ROOT + "arbiter.url", arbiter);
         }
         if (client) {
             settings.put(ROOT + "role", "client");
@@ -122,6 +130,9 @@ public record ConsensusOptions(
     Config backupDefaults(Config known) {
         if (backups != null && !isEnabled(known)) {
             throw new IllegalArgumentException("--backup-dir needs a store: add --transient or --data DIR");
+        }
+        if (arbiter != null && !known.getBoolean(ROOT + "transient")) {
+            throw new IllegalArgumentException("--arbiter needs --transient: a node with a volume uses --backup-dir");
         }
         return backups == null || known.getBoolean(ROOT + "transient")
                 ? ConfigFactory.empty()

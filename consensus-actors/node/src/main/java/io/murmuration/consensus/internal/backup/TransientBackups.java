@@ -256,7 +256,7 @@ public final class TransientBackups {
         arbiter.delete(name);
     }
 
-    /** Marks the last backup of a cluster without a record, which will acknowledge nothing more. */
+    /** Marks the last backup of a cluster. The mark counts only where there is no record. */
     public void markFinal(String name) throws IOException {
         arbiter.put(BackupNames.mark(name), out -> {});
     }

@@ -64,6 +64,7 @@ final class ArbiterClient implements Arbitration.Effects, Permit {
     private final NodeDirectory directory;
     private final Surroundings runtime;
     private final Timing timing;
+    private final ArbiterWatch watch;
     private final Executor aside;
     private final Arbitration core;
     private final boolean isBackupDir;
@@ -98,6 +99,7 @@ final class ArbiterClient implements Arbitration.Effects, Permit {
         directory = places.directory();
         runtime = Surroundings.of(system);
         timing = Timing.of(system);
+        watch = ArbiterWatch.get(system);
         aside = system.dispatchers().lookup(Aside.WORK);
         isBackupDir = settings.arbiter().url().isEmpty()
                 && settings.arbiter().lease().isZero();
@@ -238,6 +240,13 @@ final class ArbiterClient implements Arbitration.Effects, Permit {
                 LOG.warn("acknowledged writes may be lost, as this cluster continues from {}", loss);
             }
         }
+        ClusterRecord record = core.record();
+        watch.publish(new ArbiterWatch.Status(
+                arbiter.toString(),
+                record == null ? 0 : record.generation(),
+                record == null ? 0 : record.leaseMillis(),
+                problem,
+                loss));
         node.arbitrated();
     }
 
@@ -518,11 +527,8 @@ final class ArbiterClient implements Arbitration.Effects, Permit {
                     file,
                     problem.isEmpty() ? "the record has changed" : problem);
             return;
-        } else if (isRecorded) {
-            storage.discard();
-        } else {
-            storage.endUnrecorded(last);
         }
+        storage.end(last, isRecorded);
         LOG.info("final backup written: file={} revision={}", file, revision);
         backups.deleteSurplus(last);
     }

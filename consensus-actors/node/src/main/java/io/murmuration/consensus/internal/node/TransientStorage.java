@@ -270,12 +270,14 @@ final class TransientStorage {
         }
     }
 
-    /** Ends a cluster without a record. Its backup is final once the directory cannot serve. */
-    void endUnrecorded(Written last) {
+    /** Ends the cluster. Its backup is marked as final once the directory cannot serve. */
+    void end(Written last, boolean isRecorded) {
         TransientBackups folder = Objects.requireNonNull(backups);
         directory.discard();
         try {
-            folder.clusters().ended(last.saved().cluster());
+            if (!isRecorded) {
+                folder.clusters().ended(last.saved().cluster());
+            }
             folder.markFinal(last.saved().file());
         } catch (IOException e) {
             LOG.warn(

@@ -1,0 +1,45 @@
+package io.murmuration.consensus.internal.node;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import java.util.Optional;
+
+/** What a node has last learned from its arbiter, for operators. Thread-safe. */
+public final class ArbiterWatch implements Extension {
+
+    /**
+     * The state of the arbiter as one node sees it.
+     *
+     * @param place without any password
+     * @param generation of the record; 0 if it is missing or unknown
+     * @param leaseMillis in the record; 0 for none
+     * @param problem what an operator has to mend; empty if the arbiter works
+     * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
+     */
+    public record Status(String place, long generation, long leaseMillis, String problem, String loss) {}
+
+    private static final ExtensionId<ArbiterWatch> ID = new ExtensionId<>() {
+        @Override
+        public ArbiterWatch createExtension(ActorSystem<?> system) {
+            return new ArbiterWatch();
+        }
+    };
+
+    private volatile Optional<Status> status = Optional.empty();
+
+    private ArbiterWatch() {}
+
+    public static ArbiterWatch get(ActorSystem<?> system) {
+        return ID.apply(system);
+    }
+
+    /** Returns nothing for a node without an arbiter. */
+    public Optional<Status> status() {
+        return status;
+    }
+
+    void publish(Status now) {
+        status = Optional.of(now);
+    }
+}

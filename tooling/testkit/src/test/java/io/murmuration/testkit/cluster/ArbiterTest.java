@@ -1,0 +1,395 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.Held;
+import io.murmuration.consensus.Session;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One record decides which cluster of transient instances is current, with a lease and without. */
+@Tag("cluster")
+@Tag("slow")
+class ArbiterTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(20);
+
+    @TempDir
+    private Path top;
+
+    private Path folder;
+
+    /** The instances reach the folder through this link, which a test can break. */
+    private Path mount;
+
+    @BeforeEach
+    void mountFolder() throws IOException {
+        folder = Files.createDirectory(top.resolve("folder"));
+        mount = Files.createSymbolicLink(top.resolve("mount"), folder);
+    }
+
+    private Platform platform(boolean leased, String more) {
+        return new Platform("transient = on\n" + (leased ? "arbiter.url" : "backup.dir") + " = \"" + mount + "\"\n" + more);
+    }
+
+    /** Returns the setting of instances that still reach the folder when the link is broken. */
+    private String direct(boolean leased) {
+        return "murmuration.consensus." + (leased ? "arbiter.url" : "backup.dir") + " = \"" + folder + "\"";
+    }
+
+    private void mount(Path target) throws IOException {
+        Files.delete(mount);
+        Files.createSymbolicLink(mount, target);
+    }
+
+    private void breakMount() throws IOException {
+        mount(Files.createTempFile(top, "no", "folder"));
+    }
+
+    private static Instance newest(Platform platform) {
+        return platform.running.get(platform.running.size() - 1);
+    }
+
+    private static boolean writes(Platform platform, Instance at, String value) {
+        return platform.await(at.coordination.kv().put("key", value).handle((revision, failure) -> failure == null));
+    }
+
+    private static void put(Platform platform, String value) {
+        platform.await(newest(platform).coordination.kv().put("key", value));
+    }
+
+    private static String read(Platform platform, Instance at) {
+        return platform.await(at.coordination.kv().get("key"))
+                .map(found -> found.value().utf8())
+                .orElse("nothing");
+    }
+
+    private static ArbiterWatch.Status status(Instance instance) {
+        return ArbiterWatch.get(instance.process.system()).status().orElseThrow();
+    }
+
+    private static void awaitVoters(Platform platform, int count) {
+        platform.await(count + " vote", () -> platform.voters().size() == count);
+        platform.pass(Duration.ofSeconds(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSurvivorOfTwoKeepsEachWriteItsLockAndItsWatchTenTimesInTurn(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            platform.start(2);
+            long cluster = platform.status().clusterId();
+            for (int round = 0; round < 10; round++) {
+                awaitVoters(platform, 2);
+                Instance lost = platform.running.get(round % 2);
+                Instance survivor = platform.running.get(1 - round % 2);
+                List<WatchEvent> events = new CopyOnWriteArrayList<>();
+                survivor.coordination.kv().watch(WatchSpec.of(KeyRange.single(Bytes.of("key"))), events::add);
+                Held lock = platform.await(survivor.coordination.locks().lock("stock" + round).acquireAsync());
+                platform.await(lost.coordination.kv().put("key", "round " + round));
+
+                Duration before = platform.elapsed();
+                platform.crash(List.of(lost));
+
+                assertThat(read(platform, survivor)).isEqualTo("round " + round);
+                assertThat(platform.elapsed().minus(before)).isLessThan(Duration.ofSeconds(8));
+                put(platform, "after");
+                platform.pass(A_WHILE);
+                assertThat(lock.isValid()).isTrue();
+                assertThat(events).filteredOn(WatchEvent.Changed.class::isInstance).hasSize(2);
+                if (round % 3 == 0) {
+                    platform.restart(lost);
+                } else {
+                    platform.start(1);
+                }
+            }
+            assertThat(platform.status().clusterId()).isEqualTo(cluster);
+            assertThat(status(newest(platform)).loss()).isEmpty();
+        }
+    }
+
+    @Test
+    void theSurvivorOfTwoKeepsTheGroupOfTheApplication() {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.atStart = each -> each.coordination.run(Memo.REPLICATED);
+            List<Instance> both = platform.start(2);
+            platform.pass(A_WHILE);
+            platform.await(both.get(0).coordination.ask(Memo.REPLICATED).apply("kept"));
+
+            platform.crash(both.subList(0, 1));
+            platform.pass(A_WHILE);
+
+            assertThat(platform.await(both.get(1).coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ofTwoVotersThatAreCutApartOneGoesOnAndTheOtherFollows(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 2")) {
+            List<Instance> both = platform.start(2);
+            awaitVoters(platform, 2);
+
+            platform.cutOff(both.subList(0, 1), true);
+            platform.pass(A_WHILE.multipliedBy(10));
+
+            List<Instance> serving = both.stream()
+                    .filter(each -> writes(platform, each, each.name()))
+                    .toList();
+            assertThat(serving).hasSize(1);
+            platform.cutOff(both.subList(0, 1), false);
+            platform.pass(A_WHILE.multipliedBy(3));
+            assertThat(both).allMatch(each -> read(platform, each).equals(serving.get(0).name()));
+            assertThat(platform.voters()).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOnlyInstanceThatWakesBesideItsSuccessorAcknowledgesNothing(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            List<Instance> first = platform.start(1);
+            platform.pass(A_WHILE);
+            first.get(0).process.pause();
+            platform.cutFromNext(first, 1);
+            platform.listed.clear();
+            Instance next = platform.start(1).get(0);
+            var write = first.get(0).coordination.kv().put("key", "late").handle((done, failure) -> failure == null);
+
+            first.get(0).process.resume();
+
+            assertThat(platform.await(write)).isFalse();
+            assertThat(writes(platform, next, "next")).isTrue();
+            assertThat(status(next).loss()).contains("the backup");
+        }
+    }
+
+    @Test
+    void aLockIsNotGrantedBeforeTheHolderInALostClusterHasLostIt() {
+        try (Platform platform = platform(false, "expect = 1")) {
+            Instance first = platform.start(1).get(0);
+            platform.pass(Duration.ofSeconds(2));
+            Session session = platform.await(first.coordination.openSession(Duration.ofSeconds(60)));
+            platform.await(first.coordination.locks().in(session).lock("stock").acquireAsync());
+            Duration granted = platform.elapsed();
+
+            platform.crash(platform.running);
+            Instance next = platform.start(1).get(0);
+            var again = next.coordination.locks().lock("stock").acquireAsync().toCompletableFuture();
+            platform.pass(A_WHILE.multipliedBy(2));
+            platform.await(again);
+
+            assertThat(platform.elapsed().minus(granted)).isGreaterThan(Duration.ofSeconds(60));
+        }
+    }
+
+    @Test
+    void withoutALeaseAnOutageStopsNoClusterNoRestartAndNoJoin() throws IOException {
+        try (Platform platform = platform(false, "")) {
+            platform.start(3);
+            breakMount();
+
+            for (int rolled = 0; rolled < 3; rolled++) {
+                platform.start(1);
+                platform.stop(platform.running.subList(0, 1));
+                put(platform, "rolled");
+            }
+            List<Instance> all = List.copyOf(platform.running);
+            platform.crash(all);
+            all.forEach(platform::restart);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, newest(platform))).isEqualTo("rolled");
+            assertThat(status(newest(platform)).problem()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void withALeaseTheStorePausesInALongOutageAndGoesOnAsTheSameCluster() throws IOException {
+        try (Platform platform = platform(true, "")) {
+            List<Instance> all = platform.start(3);
+            platform.pass(A_WHILE);
+            long cluster = platform.status().clusterId();
+            breakMount();
+            platform.pass(Duration.ofSeconds(10));
+            assertThat(writes(platform, all.get(0), "within the lease")).isTrue();
+
+            platform.pass(A_WHILE.multipliedBy(10));
+            assertThat(platform.await(all.get(0).coordination.kv().get("key").handle((found, failure) -> failure)))
+                    .isNotNull();
+            assertThat(all).allMatch(each -> each.waiting.contains("the store pauses"));
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, all.get(0))).isEqualTo("within the lease");
+            assertThat(platform.status().clusterId()).isEqualTo(cluster);
+            assertThat(all).allMatch(each -> each.waiting.isEmpty());
+        }
+    }
+
+    @Test
+    void withALeaseAClusterThatIsCutOffFromEverythingStopsBeforeItsSuccessorServes() throws IOException {
+        try (Platform platform = platform(true, "")) {
+            List<Instance> former = platform.start(3);
+            put(platform, "saved");
+            platform.pass(Duration.ofSeconds(65));
+            breakMount();
+            platform.cutFromNext(former, 3);
+            platform.listed.clear();
+
+            Instance next = platform.start(3, direct(true)).get(0);
+
+            assertThat(former).noneMatch(each -> writes(platform, each, "former"));
+            assertThat(read(platform, next)).isEqualTo("saved");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSecondDeploymentOfTheSameNameWaitsAndChangesNothing(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
+            List<Instance> first = platform.start(1);
+            platform.cutFromNext(first, 1);
+            platform.listed.clear();
+
+            Instance second = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE.multipliedBy(10));
+
+            assertThat(second.joined).isNotDone();
+            assertThat(second.waiting).contains("which may still run");
+            assertThat(writes(platform, first.get(0), "first")).isTrue();
+        }
+    }
+
+    @Test
+    void withALeaseTheLastReplicaWaitsForTheVotersAndThenContinues() {
+        try (Platform platform = platform(true, "")) {
+            List<Instance> all = platform.start(3);
+            platform.pass(A_WHILE);
+            put(platform, "after the backup");
+            platform.pass(Duration.ofSeconds(1));
+            platform.crash(all.subList(0, 2));
+            all.subList(0, 2).forEach(each -> platform.listed.add(Links.address(each.number)));
+            Instance last = all.get(2);
+
+            platform.pass(Duration.ofSeconds(100));
+            assertThat(last.waiting).contains("waits for the voter at");
+            platform.pass(Duration.ofSeconds(40));
+
+            assertThat(read(platform, last)).isEqualTo("after the backup");
+            assertThat(status(last).loss()).contains("the replica of " + last.name());
+            Instance again = platform.restart(all.get(0));
+            assertThat(platform.await(again.coordination.start()).clusterId())
+                    .isEqualTo(platform.status().clusterId());
+        }
+    }
+
+    @Test
+    void withoutALeaseALostMajorityWaitsForAPersonWhoseRecoveryEndsTheFormerVoters() {
+        try (Platform platform = platform(false, "")) {
+            List<Instance> all = platform.start(3);
+            put(platform, "before");
+            platform.pass(Duration.ofSeconds(1));
+            platform.crash(all.subList(0, 2));
+            Instance last = all.get(2);
+            platform.pass(A_WHILE.multipliedBy(10));
+            assertThat(writes(platform, last, "alone")).isFalse();
+
+            long recovered = platform.await(last.coordination.recovery().recover()).clusterId();
+            assertThat(writes(platform, last, "recovered")).isTrue();
+            List<Instance> former = all.subList(0, 2).stream().map(platform::restart).toList();
+            platform.pass(A_WHILE);
+
+            assertThat(former).allMatch(each -> read(platform, each).equals("recovered"));
+            assertThat(platform.status().clusterId()).isEqualTo(recovered);
+        }
+    }
+
+    @Test
+    void aFolderThatIsMountedLateKeepsItsBackupsAndStopsTheEmptyCluster() throws IOException {
+        try (Platform platform = platform(false, "expect = 1\nbackup { every = 1 s, keep = 2 }")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            List<Path> real = backups();
+            mount(Files.createDirectory(top.resolve("covered")));
+            Instance empty = platform.start(1).get(0);
+            List<CoordinationEvent> told = new CopyOnWriteArrayList<>();
+            empty.coordination.listen(told::add, Runnable::run);
+
+            mount(folder);
+            platform.pass(A_WHILE);
+
+            assertThat(backups()).containsAll(real);
+            assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    private List<Path> backups() throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(file -> file.toString().endsWith(".backup")).toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disk", "heap"})
+    void anotherInstanceFoundsTheClusterIfTheOneWithTheLowestNameCannot(String lacks) {
+        try (Platform platform = platform(false, "expect = 1")) {
+            Instance first = platform.start(1).get(0);
+            for (int key = 0; key < 40; key++) {
+                platform.await(first.coordination.kv().put("key" + key, "x".repeat(400_000)));
+            }
+            put(platform, "kept");
+            platform.stop(platform.running);
+
+            Instance lowest = platform.launch(1, lacks.equals("heap") ? "murmuration.consensus.heap = 32 MiB" : "")
+                    .get(0);
+            if (lacks.equals("disk")) {
+                lowest.disk.fill();
+            }
+            Instance next = platform.start(1).get(0);
+
+            assertThat(read(platform, next)).isEqualTo("kept");
+            assertThat(status(next).loss()).isEmpty();
+        }
+    }
+
+    @Test
+    void aClaimantThatIsLostBeforeItsClusterHasItsVotersIsReplacedWithoutALoss() {
+        try (Platform platform = platform(false, "")) {
+            platform.start(3);
+            put(platform, "kept");
+            platform.stop(platform.running);
+            List<Instance> next = platform.launch(4, "");
+            platform.awaitExactly(() -> next.get(1).joined.isDone());
+
+            platform.crash(next.subList(0, 1));
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            assertThat(read(platform, next.get(1))).isEqualTo("kept");
+            assertThat(status(next.get(1)).loss()).isEmpty();
+        }
+    }
+}
