@@ -21,7 +21,7 @@ public record OwnReplica(long id, Configuration configuration, List<ReplicaAddre
     }
 
     /** Returns the replicas that do not vote. */
-    public List<Long> learners() {
+    List<Long> learners() {
         return addresses.stream()
                 .map(ReplicaAddress::replica)
                 .filter(configuration::isLearner)

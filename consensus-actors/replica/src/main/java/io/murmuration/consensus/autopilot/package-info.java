@@ -7,6 +7,9 @@
  * it. A node that stops is expected back, so its voter stays a voter for the configured absence. A
  * dead voter is removed only when its replacement has caught up.
  *
+ * <p>{@code AutopilotCore}, {@code HandoverCore} and {@code SpareCore} turn these decisions into
+ * effects. The actors of a node and the simulator of deployments run the same three.
+ *
  * <p>The autopilot proposes one step at a time and does not carry it out. The leader checks again
  * whether the step is safe when it is taken ({@code group}). With or without an autopilot, the
  * leader adds new replicas as learners, and replaces the former replica of a node that lost its

@@ -1,8 +1,6 @@
 package io.murmuration.lab.deploy;
 
 import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
-import io.murmuration.consensus.autopilot.Spares;
-import io.murmuration.consensus.autopilot.Spares.Advice;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Bootstrap;
 import io.murmuration.consensus.bootstrap.BootstrapSettings;
@@ -14,7 +12,6 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.bootstrap.TransientBootstrap;
-import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -22,7 +19,6 @@ import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.log.InitialSnapshot;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
-import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.lab.raft.Contents;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
@@ -35,10 +31,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The process of an instance: runs its {@link Bootstrap} and {@link Spares}, as {@code
- * CoordinationActor} and {@code SpareReplica} do.
- */
+/** The process of an instance. It runs the cores of a node, as {@code CoordinationActor} does. */
 final class Node extends Host implements TransientBootstrap.Effects {
 
     private static final long MILLI = DeployPlan.MILLI;
@@ -70,11 +63,8 @@ final class Node extends Host implements TransientBootstrap.Effects {
     private boolean stale;
     private boolean refreshDue;
     private boolean tickDue;
-    private @Nullable Spares spares;
+    private @Nullable Spare spare;
     private boolean sparesWait;
-    private boolean hasAsked;
-    private boolean asking;
-    private long askAgainNanos;
 
     Node(Deployment world, Pod pod, SplittableRandom random) {
         super(world, pod.place, random);
@@ -100,7 +90,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
         note("starts" + (pod.zone.isEmpty() ? "" : " in " + pod.zone));
         bootstrap.start(now());
         if (pod.standing instanceof Standing.Initialised done) {
-            enter(done.clusterId(), done.replicaId());
+            enter(done.clusterId(), done.replicaId(), true);
         }
         gossip.start();
         changed();
@@ -124,8 +114,11 @@ final class Node extends Host implements TransientBootstrap.Effects {
 
     /** Returns whether its readiness probe succeeds. A replica must be in its group. */
     boolean isReady() {
+        if (spare != null && !spare.waitsFor.isEmpty()) {
+            return false;
+        }
         if (replica == null) {
-            return cluster != 0 && hasAsked;
+            return spare != null;
         }
         return replica.configuration.contains(replicaId) && replica.core.raft().leader() != 0;
     }
@@ -207,7 +200,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
 
     private void keepSpares() {
         sparesWait = false;
-        Spares own = spares;
+        Spare own = spare;
         if (own == null || handover != null) {
             return;
         }
@@ -217,56 +210,22 @@ final class Node extends Host implements TransientBootstrap.Effects {
             identity = 0;
             calls.clusterChanged();
             startOver(new Standing.Empty(true));
-        } else if (replica != null) {
-            Configuration now = replica.configuration;
-            List<Long> learners = replica.addresses.stream()
-                    .map(ReplicaAddress::replica)
-                    .filter(now::isLearner)
-                    .toList();
-            Advice advice = own.withReplica(fleet, learners, now());
-            sparesWait = advice == Advice.WAIT;
-            if (advice == Advice.GIVE_UP) {
-                giveUpReplica();
-            }
-        } else {
-            Advice advice = own.withoutReplica(fleet, now());
-            boolean needed = !hasAsked || advice == Advice.TAKE;
-            sparesWait = needed || advice == Advice.WAIT;
-            if (needed && now() >= askAgainNanos) {
-                askWhetherStoreFits();
-            } else if (advice == Advice.TAKE) {
-                takeReplica(cluster);
-            }
-        }
-        if (sparesWait) {
+        } else if (own.core.look(fleet, now())) {
+            sparesWait = true;
             wantTick();
         }
     }
 
-    private void askWhetherStoreFits() {
-        if (!asking) {
-            asking = true;
-            calls.read(StoreCodec.encodeStatus(), 5 * DeployPlan.SECOND, response -> {
-                asking = false;
-                if (response != null && cluster != 0) {
-                    hasAsked = true;
-                    askAgainNanos = now() + DeployPlan.SECOND;
-                    changed();
-                }
-            });
-        }
-    }
-
-    private void takeReplica(long of) {
+    void takeReplica(long of) {
         long id = random.nextLong(1, Long.MAX_VALUE);
         pod.reset(new Standing.Initialised(of, id));
-        enter(of, id);
+        enter(of, id, false);
         bootstrap.initialised(of, id);
     }
 
-    private void giveUpReplica() {
+    void giveUpReplica(Duration patience) {
         note("gives its replica up");
-        handOver(Duration.ofSeconds(30)).await(outcome -> {
+        handOver(patience).await(outcome -> {
             if (!pod.stopping) {
                 handover = null;
                 leaves(Stage.STAYING);
@@ -283,9 +242,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
         pod.reset(next);
         cluster = 0;
         replicaId = 0;
-        spares = null;
-        hasAsked = false;
-        askAgainNanos = 0;
+        spare = null;
         bootstrap = newBootstrap();
         bootstrap.start(now());
         changed();
@@ -298,7 +255,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
         }
     }
 
-    private void enter(long entered, long id) {
+    private void enter(long entered, long id, boolean restarted) {
         note("enters cluster " + Judge.shown(entered) + (id == 0 ? "" : " with a replica"));
         cluster = entered;
         identity = entered;
@@ -307,8 +264,9 @@ final class Node extends Host implements TransientBootstrap.Effects {
         if (id != 0) {
             replica = new Replica(this, entered, id);
         }
-        if (plan.isTransient() && spares == null) {
-            spares = new Spares(entered, plan.goal().voters());
+        if (plan.isTransient() && spare == null) {
+            spare = new Spare(this, entered);
+            spare.core.start(restarted);
         }
         changed();
     }
@@ -383,7 +341,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
             pod.disk.log().found(first.meta(), Contents.read(first.content()));
             pod.standing = new Standing.Initialised(acceptance.clusterId(), id);
             world.judge.founded(acceptance, first.meta());
-            enter(acceptance.clusterId(), id);
+            enter(acceptance.clusterId(), id, false);
             bootstrap.initialised(acceptance.clusterId(), id);
             world.moment(this, Count.FAULTS_IN_FOUNDING);
         });
@@ -394,7 +352,7 @@ final class Node extends Host implements TransientBootstrap.Effects {
         toBootstrap(1, () -> {
             if (cluster == 0 && plan.isTransient()) {
                 pod.reset(new Standing.Empty(false));
-                enter(joined, 0);
+                enter(joined, 0, false);
                 bootstrap.initialised(joined, 0);
             } else if (cluster == 0) {
                 takeReplica(joined);
