@@ -42,6 +42,7 @@ import io.murmuration.consensus.internal.node.Decommission;
 import io.murmuration.consensus.internal.node.ListenerQueue;
 import io.murmuration.consensus.internal.node.LocalEnvironment;
 import io.murmuration.consensus.internal.node.LocalTree;
+import io.murmuration.consensus.internal.node.QuietLog;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.internal.topic.NodeTopics;
@@ -144,6 +145,7 @@ public final class Coordination implements Extension {
                 "murmuration-coordination",
                 OwnDispatcher.mailboxOn(DispatcherSelector.fromConfig(REPLICA_DISPATCHER)));
         store = groupClient(STORE);
+        node.tell(new CoordinationActor.Listen(new ListenerQueue(new QuietLog(store), Runnable::run)));
         code = new RunningCode();
         // A stopping node waits for listeners, not for their leaders: a listener may stop it.
         topics = new NodeTopics(code, (election, task) -> lead(election, "", LeaderSteps.of(task), true));

@@ -12,7 +12,9 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.store.MemberNotes;
+import io.murmuration.consensus.store.QuietMessages;
 import io.murmuration.consensus.store.StoreCodec;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -126,6 +128,18 @@ public final class GroupAdmin {
     @InternalApi
     public CompletionStage<SortedMap<Long, String>> notes(ReadMode mode) {
         return groupClient.query(mode, MemberNotes::encodeQuery, MemberNotes::decode);
+    }
+
+    /** Returns for how long the store still waits for the holders of a former cluster. */
+    @InternalApi
+    public CompletionStage<QuietTimes> quietTimes(ReadMode mode) {
+        return groupClient.query(mode, QuietMessages::encodeQuery, QuietMessages::decode);
+    }
+
+    /** Ends that wait, and returns what was left of it. Needs the right to change replicas. */
+    @InternalApi
+    public CompletionStage<QuietTimes> endQuietTimes() {
+        return groupClient.command(QuietMessages::encodeEnd, QuietMessages::decode);
     }
 
     /** Returns the latest report of the autopilot, which manages the voters. */

@@ -34,6 +34,11 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
         return space.queue(name);
     }
 
+    /** Returns the queue without a name, whose delay holds for all locks, or for all elections. */
+    public static Bytes whole(LockSpace space) {
+        return space.prefix();
+    }
+
     /** Returns the range of the keys of a queue. */
     public static KeyRange requests(LockSpace space, String name) {
         return KeyRange.prefix(queue(space, name).concat(Bytes.of("#")));

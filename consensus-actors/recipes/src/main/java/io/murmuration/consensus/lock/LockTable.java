@@ -18,10 +18,14 @@ import io.murmuration.consensus.machine.KeyStore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * lock and wait for another can: {@link #deadlocks} finds them.
  *
  * <p>A path of a tree has a queue too, but {@link TreeIndex} decides which of its requests are
- * granted.
+ * granted. While the {@linkplain LockKey#whole queue without a name} is closed, no request of its
+ * space is granted.
  *
  * <p>Rejected commands throw {@link CoordinationException} and change nothing. The response is kept
  * with the client's session, and its length is part of the state hash, so the messages must be the
@@ -57,6 +62,11 @@ public final class LockTable {
     private final TreeMap<Long, TreeSet<Bytes>> due = new TreeMap<>();
     private final WaitIndex waits = new WaitIndex();
     private final TreeIndex trees = new TreeIndex();
+
+    /** The log times at which the closed queues of locks open, and the same for elections. */
+    private final TreeMap<Long, Integer> closedLocks = new TreeMap<>();
+
+    private final TreeMap<Long, Integer> closedElections = new TreeMap<>();
 
     /** Restores the queues from their keys. */
     public LockTable(KeyStore store) {
@@ -127,7 +137,7 @@ public final class LockTable {
             checkPaths(entry);
             entry = trees.placed(entry);
         }
-        boolean free = true;
+        boolean free = !isQuiet(request.space());
         for (Bytes queue : wanted) {
             free &= isFree(queue, entry);
         }
@@ -310,10 +320,9 @@ public final class LockTable {
 
     /** Lets a queue grant nothing before this log time. */
     public void close(Bytes queue, long until, Applied at) {
-        LockQueue found = queues.get(queue);
-        long before = found == null ? 0 : found.closedUntil();
+        long before = closedUntil(queue);
         if (until > before) {
-            unschedule(before, LockKey.delay(queue));
+            forget(queue, before);
             closed(queue, until);
             store.put(LockKey.delay(queue), LockCodec.delay(until, at.wallMillis()), 0);
         }
@@ -322,10 +331,65 @@ public final class LockTable {
     private void closed(Bytes queue, long until) {
         queues.computeIfAbsent(queue, none -> new LockQueue()).close(until);
         schedule(until, LockKey.delay(queue));
+        closingsOf(queue).merge(until, 1, Integer::sum);
         String path = LockKey.pathOf(queue);
         if (path != null) {
             trees.close(path);
         }
+    }
+
+    private void forget(Bytes queue, long until) {
+        unschedule(until, LockKey.delay(queue));
+        closingsOf(queue).computeIfPresent(until, (then, count) -> count == 1 ? null : count - 1);
+    }
+
+    private TreeMap<Long, Integer> closingsOf(Bytes queue) {
+        return queue.startsWith(LockSpace.ELECTIONS.prefix()) ? closedElections : closedLocks;
+    }
+
+    /** Returns the log time before which a queue grants nothing; 0 = it is open. */
+    public long closedUntil(Bytes queue) {
+        LockQueue found = queues.get(queue);
+        return found == null ? 0 : found.closedUntil();
+    }
+
+    /** Returns the log time at which all queues of a space but this one are open; 0 = they are. */
+    public long lastClosedUntil(LockSpace space, Bytes except) {
+        long excepted = except.startsWith(space.prefix()) ? closedUntil(except) : 0;
+        for (Map.Entry<Long, Integer> last :
+                closingsOf(space.prefix()).descendingMap().entrySet()) {
+            if (last.getKey() != excepted || last.getValue() > 1) {
+                return last.getKey();
+            }
+        }
+        return 0;
+    }
+
+    private boolean isQuiet(LockSpace space) {
+        return !closingsOf(space.prefix()).isEmpty() && closedUntil(LockKey.whole(space)) != 0;
+    }
+
+    /** Visits the requests below the prefix of a space until the visitor returns false. */
+    public void visit(LockSpace space, Predicate<LockEntry> visitor) {
+        for (LockQueue queue : queuesIn(space.prefix()).values()) {
+            if (!visit(queue.holders(), visitor) || !visit(queue.waiters(), visitor)) {
+                return;
+            }
+        }
+    }
+
+    private static boolean visit(Collection<LockEntry> requests, Predicate<LockEntry> visitor) {
+        for (LockEntry request : requests) {
+            if (!visitor.test(request)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private SortedMap<Bytes, LockQueue> queuesIn(Bytes prefix) {
+        return queues.subMap(
+                prefix, Objects.requireNonNull(KeyRange.prefix(prefix).to()));
     }
 
     /**
@@ -345,7 +409,7 @@ public final class LockTable {
                 touched.add(queue);
                 LockQueue found = queues.get(queue);
                 if (LockKey.isDelay(key) && found != null) {
-                    open(queue, found);
+                    open(queue, found, touched);
                 } else {
                     clear(queue, key);
                 }
@@ -354,8 +418,23 @@ public final class LockTable {
         advance(touched, at);
     }
 
-    private void open(Bytes queue, LockQueue found) {
-        unschedule(found.closedUntil(), LockKey.delay(queue));
+    /** Opens those of these queues that are closed, before their time. */
+    public void open(List<Bytes> early, Applied at) {
+        TreeSet<Bytes> touched = new TreeSet<>(early);
+        for (Bytes queue : early) {
+            LockQueue found = queues.get(queue);
+            if (found != null && found.isClosed()) {
+                open(queue, found, touched);
+            }
+        }
+        advance(touched, at);
+    }
+
+    private void open(Bytes queue, LockQueue found, SortedSet<Bytes> touched) {
+        if (LockKey.SPACES.stream().anyMatch(space -> LockKey.whole(space).equals(queue))) {
+            touched.addAll(queuesIn(queue).keySet());
+        }
+        forget(queue, found.closedUntil());
         found.open();
         store.delete(LockKey.delay(queue));
         String path = LockKey.pathOf(queue);
@@ -371,7 +450,7 @@ public final class LockTable {
             LockQueue found = queues.get(queue);
             if (found != null) {
                 LockEntry next = found.next();
-                while (next != null && next.space() != LockSpace.TREES && isGrantable(next)) {
+                while (next != null && next.space() != LockSpace.TREES && !isQuiet(next.space()) && isGrantable(next)) {
                     setAll(next.granted(token, at));
                     next = found.next();
                 }
@@ -379,6 +458,9 @@ public final class LockTable {
                     queues.remove(queue);
                 }
             }
+        }
+        if (isQuiet(LockSpace.TREES)) {
+            return;
         }
         for (LockEntry next = trees.nextFree(); next != null; next = trees.nextFree()) {
             setAll(next.granted(token, at));

@@ -79,6 +79,11 @@ public final class ZnodeCodec {
         return copy;
     }
 
+    /** Says whether a command of the tree opens or moves a session, without reading all of it. */
+    public static boolean isAttach(ByteBuffer command) {
+        return command.remaining() > KIND_AT && command.get(command.position() + KIND_AT) == ATTACH;
+    }
+
     private static void write(ZnodeOp op, Output out) {
         if (op instanceof ZnodeOp.Create create) {
             write(create.data(), out.u1(CREATE).key(Bytes.of(create.path())));

@@ -30,6 +30,11 @@ public final class ZnodeCommand implements StoreCommand {
         this.table = table;
     }
 
+    /** Returns the session that this command opens or moves; 0 = none. */
+    public long attachedSession() {
+        return request instanceof ZnodeRequest.Attach attach ? attach.session() : 0;
+    }
+
     @Override
     public int level() {
         return FeatureLevel.TREE;

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.function.Consumer;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +33,6 @@ public final class ZnodeTable {
     private static final String LIMITS = "/zookeeper_limits";
     private static final AccessList READ_ONLY =
             new AccessList(List.of(new AccessList.Entry(AccessList.READ, Identity.ANYONE)));
-
-    /** The longest time-out that a port gives by default. */
-    private static final long UNKNOWN_SESSION_NANOS = 40_000_000_000L;
 
     private final KeyStore keys;
     private final ZnodeListener listener;
@@ -58,23 +54,29 @@ public final class ZnodeTable {
     }
 
     /**
-     * Closes the tree for the longest time-out of its sessions, before a recovery ends them. A
-     * client whose node has vanished relies on its locks for so long. These may be newer than this
-     * state, so keeping its ephemeral znodes would not be enough.
-     *
-     * @param complete whether this state has all sessions. Otherwise a tree that has been used also
-     *     waits for those that may have begun later
+     * Takes no clients before this log time. A client whose node has vanished relies on its locks
+     * for its time-out. These may be newer than a restored state, so keeping its ephemeral znodes
+     * would not be enough.
      */
-    public void closeForRecovery(Applied at, LongUnaryOperator ttlNanos, boolean complete) {
-        long longest =
-                sessions().stream().mapToLong(ttlNanos::applyAsLong).max().orElse(0);
-        if (!complete && keys.count(ZnodeKeys.ALL) > 0) {
-            longest = Math.max(longest, UNKNOWN_SESSION_NANOS);
-        }
-        if (longest > 0) {
-            opensNanos = at.logNanos() + longest;
-            keys.put(ZnodeKeys.CLOSED, new Output(Long.BYTES).i8(opensNanos).toValue(), 0);
-        }
+    public void close(long untilLogNanos) {
+        opensNanos = untilLogNanos;
+        keys.put(ZnodeKeys.CLOSED, new Output(Long.BYTES).i8(opensNanos).toValue(), 0);
+    }
+
+    /** Takes clients again. */
+    public void open() {
+        opensNanos = Long.MAX_VALUE;
+        keys.delete(ZnodeKeys.CLOSED);
+    }
+
+    /** Returns the log time at which the tree opens; 0 = it is open. */
+    public long closedUntil() {
+        return isClosed() ? opensNanos : 0;
+    }
+
+    /** Returns whether the tree has had a client. */
+    public boolean isUsed() {
+        return keys.count(ZnodeKeys.ALL) > 0;
     }
 
     /** Returns whether clients of a former cluster may still rely on their sessions. */
@@ -205,8 +207,7 @@ public final class ZnodeTable {
     /** Deletes the containers that have stayed empty, and opens a recovered tree. */
     public void elapsed(Applied at) {
         if (opensNanos <= at.logNanos()) {
-            opensNanos = Long.MAX_VALUE;
-            keys.delete(ZnodeKeys.CLOSED);
+            open();
         }
         ZnodeDraft draft = draft();
         containers.elapsed(draft, at.logNanos());

@@ -107,8 +107,9 @@ public interface StateMachine {
      * state, and former holders on an earlier one. The leader asks every few seconds.
      *
      * @param ttlNanos of a session or lease; 0 if it is not open
+     * @param logNanos the log time now, from which waits that have begun are counted
      */
-    default QuietTimes reliance(LongUnaryOperator ttlNanos) {
+    default QuietTimes reliance(LongUnaryOperator ttlNanos, long logNanos) {
         return QuietTimes.NONE;
     }
 

@@ -230,13 +230,13 @@ public final class SessionTable implements SessionView {
         return session == null ? null : session.owner;
     }
 
-    /** Returns whether this is an open lease. */
+    @Override
     public boolean isLease(long id) {
         Session session = sessions.get(id);
         return session != null && session.lease;
     }
 
-    /** Returns the TTL of an open session in milliseconds; 0 if it is not open. */
+    @Override
     public long ttlMillis(long id) {
         Session session = sessions.get(id);
         return session == null ? 0 : session.ttlMillis;

@@ -13,10 +13,10 @@ import java.util.List;
  */
 public final class EtcdStepCodec {
 
-    private static final int PUT = 1;
+    static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int SELECT = 3;
-    private static final int IF = 4;
+    static final int IF = 4;
 
     private static final List<EtcdStep.Order> ORDERS = List.of(EtcdStep.Order.values());
 

@@ -146,6 +146,7 @@ record EtcdStepCommand(EtcdStep step, Store store) implements StoreCommand {
     @Override
     public void apply(Applied at, Output answer) {
         List<Op> changes = EtcdStepPlan.write(step, store, store.access().showsTree(at.caller()), false, answer);
+        store.quiet().checkBindings(at, changes);
         Transaction.run(true, changes, store.recipeKeys(), new Output(128)); // its results are known
     }
 }

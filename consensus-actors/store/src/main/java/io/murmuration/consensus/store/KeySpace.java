@@ -250,6 +250,11 @@ final class KeySpace implements History {
         return found == null ? new TreeSet<>() : found;
     }
 
+    /** Returns the sessions that have keys, as a view. */
+    Iterable<Long> boundSessions() {
+        return bound.keySet();
+    }
+
     /** Returns the id after which a new generator begins. */
     long beforeFirstId() {
         return numbering.beforeFirstId(revision);

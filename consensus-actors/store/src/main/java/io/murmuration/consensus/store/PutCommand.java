@@ -34,6 +34,14 @@ final class PutCommand implements StoreCommand {
         TxnValidation.checkWritable(key);
     }
 
+    Bytes key() {
+        return key;
+    }
+
+    long session() {
+        return session;
+    }
+
     @Override
     public int level() {
         return FeatureLevel.FIRST;
@@ -66,7 +74,8 @@ final class PutCommand implements StoreCommand {
 
     @Override
     public void apply(Applied at, Output answer) {
-        Op.Put put = new Op.Put(key, value.fork().value(), session, wantPrevious);
-        Transaction.run(true, List.of(put), store.recipeKeys(), answer);
+        List<Op> put = List.of(new Op.Put(key, value.fork().value(), session, wantPrevious));
+        store.quiet().checkBindings(at, put);
+        Transaction.run(true, put, store.recipeKeys(), answer);
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
 
 /**
@@ -10,7 +11,8 @@ import io.murmuration.consensus.machine.QuietTimes;
  * @param startMicros the wall clock, in microseconds since 1970; 0 to 2^53
  * @param complete whether the state has every write that was ever acknowledged. Then sequential
  *     keys and versions of documents go on without a gap
- * @param quiet for how long holders that an incomplete state does not know may rely on their grants
+ * @param quiet for how long holders that an incomplete state does not know may rely on their
+ *     grants. Any time above 0 needs a group at {@link FeatureLevel#ARBITER}
  */
 public record RevisionContinuation(long startMicros, boolean complete, QuietTimes quiet) {
 

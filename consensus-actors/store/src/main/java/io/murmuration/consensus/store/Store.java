@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.barrier.BarrierMessages;
 import io.murmuration.consensus.barrier.BarrierStoreCommand;
 import io.murmuration.consensus.barrier.BarrierTable;
@@ -33,6 +34,7 @@ import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.HeapEstimate;
 import io.murmuration.consensus.machine.Holding;
 import io.murmuration.consensus.machine.IncrementalTask;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.machine.SessionView;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.number.NumberChange;
@@ -82,6 +84,8 @@ public final class Store implements StateMachine, History {
     private ZnodeTable znodes;
     private ZnodeListener znodeListener = ZnodeListener.NONE;
     private AccessControl access;
+    private Quiet quiet;
+    private Reliance reliance;
     private long restoredBytes;
 
     /** Creates an empty store with {@link Bounds#INITIAL}. */
@@ -147,6 +151,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.COMPACT_ONCE -> new CompactOnceCommand(in, keys);
             case StoreCodec.BEGIN -> new BeginCommand(in, keys);
             case MemberNotes.COMMAND -> MemberNotes.readCommand(in, keys);
+            case QuietMessages.END -> new QuietMessages.End(in, quiet);
             case ZnodeCodec.COMMAND -> new ZnodeCommand(in, znodes);
             default -> throw StoreFormat.unknown("command", number);
         };
@@ -171,6 +176,7 @@ public final class Store implements StateMachine, History {
             case StoreFormat.STEP -> new EtcdStepCommand(EtcdStepCodec.read(in), this).asQuery(showsTree);
             case StoreCodec.HASH -> KeysHash.read(in, keys, showsTree);
             case MemberNotes.QUERY -> MemberNotes.readQuery(in, keys);
+            case QuietMessages.QUERY -> QuietMessages.readQuery(in, quiet);
             default -> throw StoreFormat.unknown("query", number);
         };
     }
@@ -185,6 +191,7 @@ public final class Store implements StateMachine, History {
                         access.check(caller, command);
                     }
                     command.apply(at, answer);
+                    reliance.applied(command);
                     keys.finish();
                 },
                 keys::revision);
@@ -269,16 +276,42 @@ public final class Store implements StateMachine, History {
 
     @Override
     public long dueNanos() {
+        return Math.min(changeDueNanos(), quiet.dueNanos());
+    }
+
+    private long changeDueNanos() {
         return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), Math.min(buckets.dueNanos(), znodes.dueNanos()));
     }
 
     @Override
     public void elapsed(Applied at) {
-        locks.elapsed(at);
-        queues.elapsed(at);
-        buckets.elapsed(at.logNanos());
-        znodes.elapsed(at);
-        keys.finish();
+        if (changeDueNanos() <= at.logNanos()) {
+            locks.elapsed(at);
+            queues.elapsed(at);
+            buckets.elapsed(at.logNanos());
+            znodes.elapsed(at);
+            keys.finish();
+        }
+        quiet.elapsed(at);
+    }
+
+    @Override
+    public QuietTimes relianceOf(ByteBuffer command, LongUnaryOperator ttlNanos) {
+        try {
+            return Reliance.mayGrant(command) ? reliance.of(read(command), ttlNanos) : QuietTimes.NONE;
+        } catch (CoordinationException unreadable) {
+            return QuietTimes.NONE;
+        }
+    }
+
+    @Override
+    public QuietTimes reliance(LongUnaryOperator ttlNanos, long logNanos) {
+        QuietTimes delays = new QuietTimes(
+                Quiet.millis(locks.lastClosedUntil(LockSpace.LOCKS, FormerLeases.QUEUE) - logNanos),
+                Quiet.millis(locks.lastClosedUntil(LockSpace.ELECTIONS, FormerLeases.QUEUE) - logNanos),
+                0,
+                0);
+        return reliance.ofHolders(ttlNanos).max(delays).max(quiet.left(logNanos));
     }
 
     @Override
@@ -318,13 +351,17 @@ public final class Store implements StateMachine, History {
      * assigned again. The group needs {@link FeatureLevel#CLOCK_NUMBERS}. Call it once; the store
      * cannot be used afterwards.
      *
+     * <p>If the state is incomplete and {@code succession} has quiet times, each kind is quiet for
+     * its time there, or for that of its holders here if that is longer. The group then needs
+     * {@link FeatureLevel#ARBITER}. Otherwise only the known holders are awaited.
+     *
      * @param ended all sessions
      * @param ttlNanos of a session: a lock that it held is granted to nobody else for this time, as
      *     its client may not know yet that the session ended. ZooKeeper's tree waits likewise
      */
     public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, RevisionContinuation succession) {
-        znodes.closeForRecovery(at, ttlNanos, succession.complete());
-        locks.sessionsEnded(at, unbind(at, ended), ttlNanos);
+        boolean coversAll = quiet.begin(at, new Reliance(this).ofHolders(ttlNanos), succession);
+        locks.sessionsEnded(at, unbind(at, ended), coversAll ? session -> 0 : ttlNanos);
         keys.finish();
         if (keys.revision() == 0) {
             // The snapshot needs a revision, as the newest one is always kept.
@@ -367,6 +404,8 @@ public final class Store implements StateMachine, History {
         buckets = new BucketTable(recipeKeys());
         access = new AccessControl(this, new RightsTable(accountKeys(), accessVersion));
         znodes = new ZnodeTable(recipeKeys(), znodeListener);
+        quiet = new Quiet(this);
+        reliance = new Reliance(this);
         znodeListener.replaced();
     }
 
@@ -441,6 +480,14 @@ public final class Store implements StateMachine, History {
 
     LockTable locks() {
         return locks;
+    }
+
+    Quiet quiet() {
+        return quiet;
+    }
+
+    SessionView sessions() {
+        return sessions;
     }
 
     RecipeKeys recipeKeys() {

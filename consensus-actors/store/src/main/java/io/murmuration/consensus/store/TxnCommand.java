@@ -163,6 +163,8 @@ class TxnCommand implements StoreCommand {
     public void apply(Applied at, Output answer) {
         boolean showsTree = store.access().showsTree(at.caller());
         boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys(), showsTree), store.locks(), at.level());
-        Transaction.run(holds, holds ? txn.then() : txn.otherwise(), store.recipeKeys(), showsTree, answer);
+        List<Op> ops = holds ? txn.then() : txn.otherwise();
+        store.quiet().checkBindings(at, ops);
+        Transaction.run(holds, ops, store.recipeKeys(), showsTree, answer);
     }
 }

@@ -63,7 +63,7 @@ final class BackupText {
                         + Long.toHexString(restored.clusterId()),
                 "revisions continue from " + restored.revision()
                         + "; versions and the numbers of sequential keys also skip ahead",
-                "sessions and leases have ended; a lock that was held is free after the TTL of its session",
+                RaftText.SESSIONS_ENDED,
                 "next: start a node with this directory, then others with empty ones");
     }
 }

@@ -85,8 +85,8 @@ final class ElectCampaign extends NodeCommandOptions {
         long epoch = granted.token();
         try (ProgramLease lease = granted.lease()) {
             if (epoch == 0) {
-                throw new CommandFailure(
-                        ExitCode.FAILED, what + " was not acquired in time: `murmuration elect list` shows who leads");
+                String why = LockOverHttp.ELECTION.quiet(client).orElse("`murmuration elect list` shows who leads");
+                throw new CommandFailure(ExitCode.FAILED, what + " was not acquired in time: " + why);
             }
             report(epoch, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked));
             return lease.run(program, what, Map.of(ELECTION, name, EPOCH, Long.toString(epoch), LEASE, lease.id()));

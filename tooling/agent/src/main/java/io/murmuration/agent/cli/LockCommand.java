@@ -110,8 +110,8 @@ final class LockCommand extends NodeCommandOptions {
         long token = granted.token();
         try (ProgramLease lease = granted.lease()) {
             if (token == 0) {
-                throw new CommandFailure(
-                        ExitCode.FAILED, what + " was not acquired in time: `murmuration lock list` shows its holder");
+                String why = LockOverHttp.LOCK.quiet(client).orElse("`murmuration lock list` shows its holder");
+                throw new CommandFailure(ExitCode.FAILED, what + " was not acquired in time: " + why);
             }
             if (hold != null) {
                 lease.limit(hold);

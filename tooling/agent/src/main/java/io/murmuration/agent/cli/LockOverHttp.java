@@ -2,6 +2,7 @@ package io.murmuration.agent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,18 @@ record LockOverHttp(String path, String entries, String token) {
             }
             lease.close();
             queued = true;
+        }
+    }
+
+    /** Returns why nobody is granted this, if the cluster waits for former holders. */
+    Optional<String> quiet(NodeClient client) {
+        try {
+            JsonNode left = RequestTimeout.await(RequestTimeout.LEAST, "", () -> client.ask("GET", "/raft/quiet"));
+            return left.path(equals(ELECTION) ? "elections_ms" : "locks_ms").asLong() > 0
+                    ? Optional.of(left.path("text").asText())
+                    : Optional.empty();
+        } catch (CommandFailure ofAnOlderNodeOrLate) {
+            return Optional.empty();
         }
     }
 

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
     RaftAutopilotCommand.class,
     RaftCommand.Adopt.class,
     RaftCommand.Recover.class,
+    RaftCommand.EndQuiet.class,
     RaftCommand.Reset.class
 })
 final class RaftCommand implements Runnable {
@@ -279,6 +280,21 @@ final class RaftCommand implements Runnable {
         @Override
         int ask(NodeClient client) {
             print(client.askPatiently("POST", "/raft/recover?force=true"), RaftText::recoveredRunning);
+            return ExitCode.OK;
+        }
+    }
+
+    /** Ends the quiet times. */
+    @Command(
+            name = "end-quiet",
+            description = "Ends the wait of a restored or recovered cluster for the holders of the former one. Locks, "
+                    + "leaderships, keys with leases and sessions of ZooKeeper are granted at once.",
+            footer = {"", "Stop the clients of the former cluster first: one that still runs may be a second holder."})
+    static final class EndQuiet extends NodeCommandOptions {
+
+        @Override
+        int ask(NodeClient client) {
+            print(client.ask("POST", "/raft/quiet/end"), RaftText::quietEnded);
             return ExitCode.OK;
         }
     }

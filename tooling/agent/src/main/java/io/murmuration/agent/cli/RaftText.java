@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 /** Formats the status of the Raft group as text. */
 final class RaftText {
 
+    static final String SESSIONS_ENDED = "sessions and leases have ended; locks and elections wait for their former "
+            + "holders, and `murmuration raft status` shows for how long";
+
     private RaftText() {}
 
     static List<String> status(JsonNode status) {
@@ -42,11 +45,26 @@ final class RaftText {
         }
         lines.addAll(table.lines());
         lines.addAll(lostMajority(status));
+        if (status.has("quiet")) {
+            lines.add(status.path("quiet").path("text").asText());
+        }
         if (status.has("autopilot")) {
             lines.addAll(autopilot(status.path("autopilot")));
         }
         lines.addAll(ports(status));
         return lines;
+    }
+
+    /** @param left of each quiet time when it was ended */
+    static List<String> quietEnded(JsonNode left) {
+        long most = 0;
+        for (JsonNode millis : left) {
+            most = Math.max(most, millis.asLong());
+        }
+        return List.of(
+                most == 0
+                        ? "the cluster waits for no former holder"
+                        : "the wait for former holders has ended " + (most + 999) / 1_000 + " s early");
     }
 
     private static List<String> ports(JsonNode status) {
@@ -86,7 +104,7 @@ final class RaftText {
             lines.add("last entry: term " + done.path("term").asText() + ", index "
                     + done.path("last").asText());
             lines.add("later writes are missing, although the lost voters may have acknowledged them");
-            lines.add("sessions and leases have ended; a lock that was held is free after the TTL of its session");
+            lines.add(SESSIONS_ENDED);
         } else {
             lines.add(clusters + ", which an earlier recovery has made");
         }
@@ -119,7 +137,7 @@ final class RaftText {
         }
         lines.add("revisions continue from " + done.revision() + ", the newest was " + done.newestRevision()
                 + "; versions and the numbers of sequential keys also skip ahead");
-        lines.add("sessions and leases have ended; a lock that was held is free after the TTL of its session");
+        lines.add(SESSIONS_ENDED);
         if (!done.groups().isEmpty()) {
             lines.add("groups taken over: " + String.join(", ", done.groups()));
         }

@@ -10,6 +10,10 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.MurmurationClient;
 import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.LockSpace;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.security.LiveKeys;
@@ -39,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-time")
 class RecoverCommandTest {
 
+    private static final KeyRange LOCKS = KeyRange.prefix(LockSpace.LOCKS.prefix());
+    private static final String WAITS = "waits for former holders: no lock for 3... s";
     private static final HostPort ANYWHERE = new HostPort("127.0.0.1", 0);
     private static final String GONE = "2 of its 3 voters are gone (alpha left, beta left)";
 
@@ -87,6 +93,14 @@ class RecoverCommandTest {
         try (MurmurationClient outside =
                 MurmurationClient.connect(address, Map.of("murmuration.security.keys", admin.toString()))) {
             Session session = await(outside.openSession(Duration.ofHours(1)));
+            await(outside.locks().in(session).lock("stock").acquireAsync());
+            eventually(() -> assertThat(await(running.get("gamma")
+                                    .coordination()
+                                    .orElseThrow()
+                                    .kv()
+                                    .find(Op.Range.of(LOCKS), new ReadMode.Stale(Duration.ofDays(1))))
+                            .entries())
+                    .isNotEmpty());
             assertThat(ask(admin, "raft", "recover", "--force").text()).contains("there is nothing to recover");
             stop("alpha");
             stop("beta");
@@ -112,7 +126,25 @@ class RecoverCommandTest {
             await(outside.kv().put("b", "2"));
             int before = ticks.get();
             eventually(() -> assertThat(ticks).hasValueGreaterThan(before + 1));
+            endTheWaitForTheLock(http, admin, ann);
         }
+    }
+
+    private void endTheWaitForTheLock(NodeClient http, Path admin, Path ann) throws IOException {
+        eventually(() -> assertThat(ask(admin, "raft", "status").text()).containsPattern(WAITS));
+        eventually(() -> assertThat(ask(admin, "lock", "other", "--timeout", "0s", "--", "true")
+                        .text())
+                .containsPattern(WAITS));
+        NodeClient leader = new NodeClient(URI.create(running.get("gamma").run().http()), LiveKeys.readOnce(admin));
+        eventually(() -> assertThat(leader.get("/metrics")).containsPattern("quiet_seconds\\{kind=\"locks\"} 3..."));
+        assertThat(ask(ann, "raft", "end-quiet").text()).contains("ann may not");
+
+        assertThat(ask(userKeys("olga"), "raft", "end-quiet").text()).containsPattern("has ended 3... s early");
+
+        assertThat(http.ask("GET", "/raft/quiet").path("text").asText()).isEmpty();
+        assertThat(ask(admin, "raft", "end-quiet").text()).contains("waits for no former holder");
+        Coordination web = running.get("web").coordination().orElseThrow();
+        assertThat(await(web.locks().lock("stock").tryAcquire())).isPresent();
     }
 
     private static void eventually(ThrowingRunnable check) {
@@ -158,7 +190,8 @@ class RecoverCommandTest {
 
     private Result ask(Path keys, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
-        all.addAll(List.of("--http", running.get("web").run().http(), "--keys", keys.toString()));
+        int options = all.contains("--") ? all.indexOf("--") : all.size();
+        all.addAll(options, List.of("--http", running.get("web").run().http(), "--keys", keys.toString()));
         return run(all.toArray(String[]::new));
     }
 

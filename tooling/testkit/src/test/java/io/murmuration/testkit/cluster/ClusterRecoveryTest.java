@@ -3,16 +3,23 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.ClusterRecovery.Recovered;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Held;
+import io.murmuration.consensus.Lock;
+import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.ConfigVersion;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.internal.node.QuietLog;
 import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -23,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Two of three nodes are lost, and the third has all data. */
 @Tag("cluster")
@@ -152,19 +160,48 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void aHeldLockStaysLockedUntilItsHolderMustKnow() {
+    void noLockIsGrantedUntilItsHolderMustKnowAlsoAfterARestart() {
+        Logger logger = (Logger) LoggerFactory.getLogger(QuietLog.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
-            cluster.await(
-                    cluster.leader().coordination().locks().lock("nightly").acquireAsync());
+            Coordination before = cluster.leader().coordination();
+            Session session = cluster.await(before.openSession(Duration.ofSeconds(40)));
+            cluster.await(before.locks().in(session).lock("nightly").acquireAsync());
             cluster.time().advance(Duration.ofSeconds(1));
             recover(cluster);
-            Coordination recoveredNode = cluster.leader().coordination();
+            Lock other = cluster.leader().coordination().locks().lock("other");
 
-            assertThat(cluster.await(recoveredNode.locks().lock("nightly").tryAcquire()))
-                    .isEmpty();
-            assertThat(cluster.await(recoveredNode.locks().lock("other").tryAcquire()))
-                    .isPresent();
-            cluster.await(recoveredNode.locks().lock("nightly").acquireAsync());
+            assertThatThrownBy(() -> cluster.await(other.acquireAsync(Duration.ofSeconds(20))))
+                    .hasMessageMatching("(?s).*waits for former holders: no lock for (19|2.) s\\. .*raft end-quiet`");
+            assertThat(lines.list)
+                    .singleElement()
+                    .matches(line -> line.getFormattedMessage().contains("`murmuration raft end-quiet`"));
+
+            cluster.nodes().forEach(cluster.faults()::crash);
+            cluster.nodes().forEach(cluster.faults()::restart);
+            Coordination node = cluster.leader().coordination();
+            cluster.time().advance(Duration.ofSeconds(15));
+            assertThat(cluster.await(node.locks().lock("other").tryAcquire())).isEmpty();
+            cluster.await(node.locks().lock("nightly").acquireAsync(Duration.ofSeconds(10)));
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(null);
+        }
+    }
+
+    @Test
+    void aLockThatTheLogLacksIsAwaitedForTheUsualTtl() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            cluster.await(cluster.leader().coordination().kv().put("a", "1"));
+            recover(cluster);
+            Lock lock = cluster.leader().coordination().locks().lock("nightly");
+
+            cluster.time().advance(Duration.ofSeconds(8));
+            assertThat(cluster.await(lock.tryAcquire())).isEmpty();
+            cluster.await(lock.acquireAsync(Duration.ofSeconds(3)));
         }
     }
 

@@ -5,11 +5,13 @@ import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.Holding;
 import io.murmuration.consensus.machine.IncrementalTask;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.machine.StateMachine;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.lab.simulation.Violation;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A replica's store that reports what it applies to the oracle. */
@@ -47,6 +49,16 @@ final class ObservedStore implements StateMachine {
     @Override
     public List<Holding> holdings(long session) {
         return store.holdings(session);
+    }
+
+    @Override
+    public QuietTimes relianceOf(ByteBuffer command, LongUnaryOperator ttlNanos) {
+        return store.relianceOf(command, ttlNanos);
+    }
+
+    @Override
+    public QuietTimes reliance(LongUnaryOperator ttlNanos, long logNanos) {
+        return store.reliance(ttlNanos, logNanos);
     }
 
     @Override

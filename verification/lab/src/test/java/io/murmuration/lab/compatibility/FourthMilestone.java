@@ -209,8 +209,7 @@ final class FourthMilestone {
     }
 
     /**
-     * Checks a node that was restored from a backup with open sessions. They have ended, and
-     * ZooKeeper's port waits an hour for their clients, so the store is asked for the znodes.
+     * Checks a node that was restored from a backup with open sessions. They have ended.
      */
     static void checkRestored(Murmuration node) throws IOException {
         Kv kv = node.coordination().kv();

@@ -373,6 +373,8 @@ class HttpTest {
         http.ask("GET", "/raft/autopilot");
         http.ask("POST", "/raft/autopilot/pause?why=test");
         http.ask("POST", "/raft/autopilot/resume");
+        http.ask("GET", "/raft/quiet");
+        http.ask("POST", "/raft/quiet/end");
         http.ask("POST", "/raft/transfer?node=alpha");
         http.ask("POST", "/raft/add?node=alpha");
         http.ask("POST", "/raft/promote?node=alpha");

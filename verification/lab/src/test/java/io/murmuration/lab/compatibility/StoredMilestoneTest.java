@@ -13,6 +13,7 @@ import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.Queue;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.QueueCounts;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.security.Passwords;
 import io.murmuration.services.Services;
 import io.murmuration.services.api.Health;
@@ -90,6 +91,10 @@ class StoredMilestoneTest {
         try (Murmuration node = open(milestone, restored)) {
             Queue mail = node.coordination().queue("mail");
             assertThat(get(mail.counts())).isEqualTo(new QueueCounts("mail", 3, 1, 0, 1, 0));
+            QuietTimes waited = get(node.coordination().admin().endQuietTimes());
+            if (milestone >= 4) {
+                assertThat(List.of(waited.locks(), waited.zookeeper())).allMatch(millis -> millis > 3_000_000);
+            }
             if (milestone >= 3) {
                 ThirdMilestone.checkRestored(node);
             }

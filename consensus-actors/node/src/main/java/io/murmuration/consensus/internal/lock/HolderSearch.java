@@ -9,6 +9,8 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.store.QuietMessages;
 import io.murmuration.consensus.store.StoreCodec;
 import java.time.Duration;
 import java.util.Comparator;
@@ -34,10 +36,19 @@ public final class HolderSearch {
 
     /**
      * Returns a sentence such as {@code 'seats' is held by alpha (token 17)}; empty if nobody holds
-     * any of the locks. It says so if a holder has the session of {@code wanted}. Fails if the
-     * store does not answer at once.
+     * any of the locks. It says so if a holder has the session of {@code wanted}, or if the store
+     * waits for former holders. Fails if the store does not answer at once.
      */
     public static CompletionStage<String> holders(GroupClient client, Acquire wanted) {
+        // An older release does not know the query.
+        CompletionStage<QuietTimes> quiet = client.within(PATIENCE)
+                .query(ReadMode.LINEARIZABLE, QuietMessages::encodeQuery, QuietMessages::decode)
+                .exceptionally(failure -> QuietTimes.NONE);
+        return present(client, wanted)
+                .thenCombine(quiet, (holders, left) -> left.locks() > 0 ? QuietMessages.describe(left) : holders);
+    }
+
+    private static CompletionStage<String> present(GroupClient client, Acquire wanted) {
         if (wanted.space() == LockSpace.TREES) {
             return inTree(client, wanted);
         }

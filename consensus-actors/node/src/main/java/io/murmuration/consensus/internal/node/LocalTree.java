@@ -149,7 +149,8 @@ public final class LocalTree implements Extension {
         } else if (status.replicas().stream().noneMatch(each -> each.address().replica() == status.replica())) {
             return "its replica has not joined the cluster yet";
         } else if (tree().isClosed()) {
-            return "the cluster was restored or recovered, and waits for the time-out of its former sessions";
+            return "the cluster was restored or recovered, and waits for the time-out of its former sessions:"
+                    + " `murmuration raft status` shows for how long";
         } else if (tree().isImporting()) {
             return "an import of the tree has not finished: wait for `murmuration zookeeper import`, or run it again";
         } else if (Objects.requireNonNull(replica).ageNanos() > MAX_AGE_NANOS) {

@@ -27,6 +27,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.consensus.rights.RightsKeys;
 import io.murmuration.membership.Membership;
@@ -284,6 +285,16 @@ public class ClusterStore {
                     }
                 })
                 .thenCompose(nothing -> coordination().recovery().recover());
+    }
+
+    /** Returns for how long the store still waits for the holders of a former cluster. */
+    public CompletionStage<QuietTimes> quietTimes() {
+        return coordination().admin().within(DEADLINE).quietTimes(ReadMode.LINEARIZABLE);
+    }
+
+    /** Ends that wait, and returns what was left of it. */
+    public CompletionStage<QuietTimes> endQuietTimes() {
+        return coordination().admin().within(DEADLINE).endQuietTimes();
     }
 
     /** Returns the latest status of the autopilot. */

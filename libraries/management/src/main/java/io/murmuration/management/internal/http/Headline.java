@@ -155,6 +155,10 @@ record Headline(String state, String text, List<String> advice) {
             // The store works here, so the trouble is another node's.
             warnings.add(waiting);
         }
+        String quiet = group.path("quiet").path("text").asText();
+        if (!quiet.isEmpty()) {
+            warnings.add(Character.toUpperCase(quiet.charAt(0)) + quiet.substring(1));
+        }
         silent.removeAll(dead);
         if (!silent.isEmpty()) {
             warnings.add("See why there is no answer from " + String.join(", ", silent) + ".");

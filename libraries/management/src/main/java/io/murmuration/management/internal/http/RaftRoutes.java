@@ -10,6 +10,8 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.store.QuietMessages;
 import io.murmuration.membership.member.MemberState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -159,6 +161,29 @@ final class RaftRoutes {
                 .orElse("");
     }
 
+    static Answer quiet(ClusterStore store, Parameters query) throws InterruptedException {
+        query.refuseOthers();
+        return Answer.json(200, described(StoreRoutes.await(store.quietTimes())));
+    }
+
+    static Answer endQuiet(ClusterStore store, Parameters query) throws InterruptedException {
+        query.refuseOthers();
+        return Answer.json(200, times(StoreRoutes.await(store.endQuietTimes())));
+    }
+
+    private static ObjectNode times(QuietTimes left) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("locks_ms", left.locks())
+                .put("elections_ms", left.elections())
+                .put("etcd_ms", left.etcd())
+                .put("zookeeper_ms", left.zookeeper());
+    }
+
+    private static ObjectNode described(QuietTimes left) {
+        return times(left).put("text", QuietMessages.describe(left));
+    }
+
     static Answer autopilot(ClusterStore store, Parameters query) throws InterruptedException {
         query.refuseOthers();
         return Answer.json(200, report(StoreRoutes.await(store.autopilot())));
@@ -266,8 +291,13 @@ final class RaftRoutes {
                     replica(chief, replica, views.own().get(replica.address().replica())));
         }
         if (chief.role().equals("leader") && chief.quorum()) {
+            CompletableFuture<QuietTimes> quiet =
+                    store.quietTimes().toCompletableFuture().copy().orTimeout(viewMillis, TimeUnit.MILLISECONDS);
             within(store.autopilot().toCompletableFuture().copy().orTimeout(viewMillis, TimeUnit.MILLISECONDS))
                     .ifPresent(report -> json.set("autopilot", report(report)));
+            within(quiet)
+                    .filter(left -> !left.equals(QuietTimes.NONE))
+                    .ifPresent(left -> json.set("quiet", described(left)));
         }
         return json;
     }

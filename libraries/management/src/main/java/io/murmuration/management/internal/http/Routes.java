@@ -205,6 +205,8 @@ final class Routes {
         store("POST", "/raft/recover", SMALL, BY_HANDLER, RaftRoutes::recover);
         store("POST", "/raft/remove", SMALL, BY_STORE, RaftRoutes::remove);
         store("POST", "/raft/transfer", SMALL, BY_STORE, RaftRoutes::transfer);
+        store("GET", "/raft/quiet", SMALL, BY_STORE, RaftRoutes::quiet);
+        store("POST", "/raft/quiet/end", SMALL, BY_STORE, RaftRoutes::endQuiet);
         store("GET", "/raft/autopilot", SMALL, BY_STORE, RaftRoutes::autopilot);
         store("POST", "/raft/autopilot/pause", SMALL, BY_STORE, RaftRoutes::pauseAutopilot);
         store("POST", "/raft/autopilot/resume", SMALL, BY_STORE, RaftRoutes::resumeAutopilot);

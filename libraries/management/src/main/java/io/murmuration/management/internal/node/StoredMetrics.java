@@ -2,6 +2,7 @@ package io.murmuration.management.internal.node;
 
 import io.murmuration.consensus.DurableTopic.Report;
 import io.murmuration.consensus.DurableTopic.SubscriberReport;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
@@ -10,17 +11,20 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.command.NamedKeys;
 import io.murmuration.consensus.internal.topic.TopicList;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.number.NumberCommand;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.management.internal.http.StuckSubscribers;
 import io.murmuration.services.catalog.SiteState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** The metrics of durable topics, counters, rate limits and linked sites, from the store. */
+/** The metrics of durable topics, counters, rate limits, linked sites and quiet times. */
 final class StoredMetrics {
 
     /** So many topics are looked at for subscribers that lag. */
@@ -28,7 +32,7 @@ final class StoredMetrics {
 
     static final List<Metric> NONE = WorkMetrics.concat(
             WorkMetrics.concat(new StoredMetrics().ofTopics(List.of(), 0), ofNumbers(List.of(), 0, 0)),
-            ofSites(List.of(), 0));
+            WorkMetrics.concat(ofSites(List.of(), 0), ofQuiet(null)));
 
     private record Subscriber(String topic, SubscriberReport report, boolean isStuck) {
         Map<String, String> labels() {
@@ -38,7 +42,7 @@ final class StoredMetrics {
 
     private final StuckSubscribers stalls = new StuckSubscribers();
 
-    CompletionStage<List<Metric>> read(Kv kv, ReadMode mode) {
+    CompletionStage<List<Metric>> read(Kv kv, GroupAdmin admin, ReadMode mode) {
         Op.Range counters = new Op.Range(all(NamedKeys.COUNTER), 0, WorkMetrics.MOST, false, false, false);
         Op.Range limits = new Op.Range(all(NamedKeys.LIMIT), 0, 0, false, true, false);
         CompletionStage<List<Metric>> numbers = kv.find(counters, mode)
@@ -52,7 +56,18 @@ final class StoredMetrics {
                 .thenCombine(
                         kv.find(Op.Range.of(SiteState.ALL).withLimit(WorkMetrics.MOST), mode),
                         (others, sites) ->
-                                WorkMetrics.concat(others, ofSites(sites.entries(), System.currentTimeMillis())));
+                                WorkMetrics.concat(others, ofSites(sites.entries(), System.currentTimeMillis())))
+                .thenCombine(admin.quietTimes(mode).handle((left, failure) -> ofQuiet(left)), WorkMetrics::concat);
+    }
+
+    /** @param left null if it is not known */
+    private static List<Metric> ofQuiet(@Nullable QuietTimes left) {
+        return List.of(WorkMetrics.gauge(
+                "murmuration_quiet_seconds",
+                "For how long a restored or recovered store still grants nothing of this kind",
+                left == null ? List.of() : List.of(QuietTimes.Kind.values()),
+                (QuietTimes.Kind kind) -> Map.of("kind", kind.name().toLowerCase(Locale.ROOT)),
+                kind -> left == null ? 0 : left.millis(kind) / 1e3));
     }
 
     private static List<Metric> ofSites(List<KeyValue> entries, long nowMillis) {

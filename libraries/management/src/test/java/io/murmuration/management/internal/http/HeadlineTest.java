@@ -89,6 +89,16 @@ class HeadlineTest {
     }
 
     @Test
+    void aWaitForFormerHoldersIsAWarning() throws JsonProcessingException {
+        MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
+        ObjectNode group = (ObjectNode) group("yyy", "alpha");
+        group.putObject("quiet").put("text", "the cluster waits");
+
+        assertThat(Headline.of(view, group))
+                .isEqualTo(new Headline("warn", "1 voter may fail.", List.of("The cluster waits")));
+    }
+
+    @Test
     void aLostMajorityIsShownAlsoByTheOnlyNodeThatIsLeft() throws JsonProcessingException {
         MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
         MembershipView alone = new MembershipView(view.epoch(), 1, "alpha", view.byName(), true);

@@ -19,6 +19,7 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.services.Services;
 import java.time.Duration;
 import java.util.List;
@@ -222,6 +223,11 @@ final class StubStore extends ClusterStore {
     @Override
     public CompletionStage<Void> pauseAutopilot(String why) {
         return done("pause " + why);
+    }
+
+    @Override
+    public CompletionStage<QuietTimes> quietTimes() {
+        return CompletableFuture.completedStage(QuietTimes.NONE);
     }
 
     @Override

@@ -90,7 +90,7 @@ public final class LeaseService {
                 throw new EtcdException(
                         Code.UNAVAILABLE,
                         "murmuration: the cluster was restored or recovered, and grants no lease until the former"
-                                + " ones would have expired: try again, for a minute at most");
+                                + " ones would have expired: try again; `murmuration raft status` shows when");
             }
             return call.coordination()
                     .leases()
