@@ -139,7 +139,7 @@ final class CommandPermits {
     /** Returns for how long holders may rely on what is applied or proposed. */
     QuietTimes reliance() {
         forgetApplied();
-        QuietTimes reliance = context.state.machine().reliance(ttlNanos);
+        QuietTimes reliance = context.state.machine().reliance(ttlNanos, context.logNanos());
         for (Proposed each : unapplied) {
             reliance = reliance.max(each.reliance());
         }

@@ -235,8 +235,8 @@ class ArbiterTest {
             assertThat(writes(platform, all.get(0), "within the lease")).isTrue();
 
             platform.pass(A_WHILE.multipliedBy(10));
-            assertThat(platform.await(all.get(0).coordination.kv().get("key").handle((found, failure) -> failure)))
-                    .isNotNull();
+            Throwable refusal = platform.await(all.get(0).coordination.kv().get("key").handle((found, failure) -> failure));
+            assertThat(refusal).hasMessageContaining("the store pauses");
             assertThat(all).allMatch(each -> each.waiting.contains("the store pauses"));
             mount(folder);
             platform.pass(A_WHILE);
