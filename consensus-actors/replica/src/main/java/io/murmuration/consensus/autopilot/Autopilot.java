@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       leader transfers its leadership first.
  *   <li>There are fewer voters than configured: a learner is promoted, once enough learners have
  *       caught up that the number of voters does not stay even.
+ *   <li>Only two transient members can vote: they are the two voters if they share an arbiter, and
+ *       one becomes a learner if their arbiters differ or only one has any.
  *   <li>The loss of one zone would leave no majority: a learner in another zone replaces a voter in
  *       that zone.
  *   <li>A learner has been absent for too long, or is transient and leaves: it is removed.
@@ -78,6 +80,9 @@ public final class Autopilot {
         if (spareVoters < 0) {
             notes.add("only " + healthy + " of " + voters.size()
                     + " voters respond and have caught up: no change is made without a majority");
+        } else if (groupView.isPair()) {
+            notes.add("2 voters and an arbiter, 1 may fail");
+            step = step();
         } else {
             notes.add(voters.size() + (voters.size() == 1 ? " voter, " : " voters, ")
                     + (spareVoters == 0 ? "none" : spareVoters) + " may fail");
@@ -96,6 +101,7 @@ public final class Autopilot {
         step = step == null ? replaceAbsent() : step;
         step = step == null ? replaceUnwanted() : step;
         step = step == null ? grow() : step;
+        step = step == null ? pair() : step;
         step = step == null ? spread() : step;
         return step == null ? forget() : step;
     }
@@ -257,6 +263,36 @@ public final class Autopilot {
                         step,
                         spare.name() + " becomes a voter; " + voters.size() + " voters are fewer than " + goal.voters())
                 : null;
+    }
+
+    /** Two voters survive the loss of one only with an arbiter. */
+    private @Nullable Step pair() {
+        if (!goal.isTransient() || goal.voters() < 3 || HealthWarnings.holders(groupView, goal) != 2) {
+            return null;
+        }
+        ReplicaInfo leader = groupView.replica(groupView.leader());
+        ReplicaInfo other = voters.size() == 1 ? bestSpare(null) : successor();
+        if (leader == null || other == null || !leader.stays() || !leader.mayVote()) {
+            return null;
+        }
+        boolean shares = leader.sharesArbiter(other);
+        if (shares && !other.voter()) {
+            return because(
+                    new Reseat(other.replica(), 0, 0),
+                    other.name() + " becomes a voter: it shares an arbiter with " + leader.name());
+        }
+        if (voters.size() == 2
+                && leader.tenure().arbiterMark() != other.tenure().arbiterMark()) {
+            return because(
+                    leave(0, other), other.name() + " becomes a learner: it shares no arbiter with " + leader.name());
+        }
+        for (ReplicaInfo voter : voters) {
+            if (shares && isGone(voter) && isSafe(leave(0, voter))) {
+                return because(
+                        leave(0, voter), voter.name() + " is removed: it is gone, and two voters share an arbiter");
+            }
+        }
+        return null;
     }
 
     private @Nullable Step spread() {

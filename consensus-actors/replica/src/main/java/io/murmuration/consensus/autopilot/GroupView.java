@@ -97,7 +97,8 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
                 leaves,
                 said.isTransient(),
                 said.isTransient() && absentNanos > 0 && (!member.isLive() || unclaimed || said.stage() == Stage.UNFIT),
-                said.kind() == Kind.NAMED || goal.named().contains(member.name()));
+                said.kind() == Kind.NAMED || goal.named().contains(member.name()),
+                said.isTransient() ? said.arbiterMark() : 0);
     }
 
     private static boolean hasCaughtUp(ReplicaStatus replica, long commitIndex, boolean voter) {
@@ -116,6 +117,13 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
                 .filter(each -> each.replica() == id)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns whether there are two voters, either of which can go on alone. */
+    boolean isPair() {
+        List<ReplicaInfo> voters =
+                replicaInfos.stream().filter(ReplicaInfo::voter).toList();
+        return voters.size() == 2 && voters.get(0).sharesArbiter(voters.get(1));
     }
 
     /** Returns the learners that may take the place of a voter that leaves, the best first. */

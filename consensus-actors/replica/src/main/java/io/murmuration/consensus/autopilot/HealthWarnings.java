@@ -43,14 +43,15 @@ final class HealthWarnings {
     /** @param stepping whether a step is being taken, which may solve the problem */
     List<String> list(boolean stepping) {
         int holders = holders(groupView, goal);
-        if (holders < goal.voters()) {
+        boolean isPair = groupView.isPair();
+        if (holders < goal.voters() && !(isPair && holders == 2)) {
             list.add(goal.voters() + " voters are wanted, and only " + holders
                     + (holders == 1 ? " member" : " members") + " may vote: the number of voters stays " + voters.size()
                     + "; start more members, or want fewer voters");
         } else if (!stepping) {
             absentees();
         }
-        if (!stepping) {
+        if (!stepping && !isPair) {
             oddity();
             heavyZone();
         }

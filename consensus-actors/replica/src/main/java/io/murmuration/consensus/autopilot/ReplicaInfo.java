@@ -27,11 +27,17 @@ public record ReplicaInfo(
      * @param isTransient whether its node never comes back after it has stopped
      * @param gone whether it is transient, absent, and its node is dead or has left
      * @param named whether {@code initial-members} names its node
+     * @param arbiterMark of the record that its node has read; 0 = none
      */
-    public record Tenure(boolean leaves, boolean isTransient, boolean gone, boolean named) {
+    public record Tenure(boolean leaves, boolean isTransient, boolean gone, boolean named, long arbiterMark) {
 
         /** A node with a lasting directory that runs. */
         public static final Tenure LASTING = new Tenure(false, false, false, false);
+
+        /** A node that has read no record of an arbiter. */
+        public Tenure(boolean leaves, boolean isTransient, boolean gone, boolean named) {
+            this(leaves, isTransient, gone, named, 0);
+        }
     }
 
     /** A replica of {@link Tenure#LASTING}. */
@@ -61,6 +67,11 @@ public record ReplicaInfo(
     /** A voter of {@code initial-members} that leaves hands over only to another one of them. */
     boolean mayRelieve(ReplicaInfo voter) {
         return tenure.named() || !voter.tenure.named();
+    }
+
+    /** Returns whether both nodes have read the same record, so that either can go on alone. */
+    boolean sharesArbiter(ReplicaInfo other) {
+        return tenure.arbiterMark() != 0 && tenure.arbiterMark() == other.tenure.arbiterMark();
     }
 
     boolean isAbsent() {

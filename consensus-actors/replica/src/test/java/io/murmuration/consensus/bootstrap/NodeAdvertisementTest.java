@@ -35,6 +35,32 @@ class NodeAdvertisementTest {
     }
 
     @Test
+    void theMarkOfTheArbiterFollowsTheFieldsThatOlderReleasesRead() {
+        NodeAdvertisement own = new NodeAdvertisement("a:1", 0xc, 0xd, true, 3, State.INITIALISED, 16)
+                .withArbiterMark(0xab)
+                .as(NodeAdvertisement.Kind.TRANSIENT);
+
+        assertThat(own.text()).isEqualTo("1;i;v;3;c;d;a:1;16;;t;ab");
+        assertThat(own.after(0xf).text()).isEqualTo("1;i;v;3;c;d;a:1;16;f;t;ab");
+        assertThat(NodeAdvertisement.parse(own.text() + ";of a newer release")).isEqualTo(own);
+        assertThat(own.withArbiterMark(Long.MIN_VALUE).arbiterMark()).isBetween(1L, 0xffffL);
+    }
+
+    @Test
+    void theMarkOutlastsTheFormerProcessBesideALongEndpoint() {
+        for (int bytes = 1; bytes <= NodeAdvertisement.ENDPOINT_BYTES_MAX; bytes++) {
+            String text = new NodeAdvertisement("x".repeat(bytes), -1, -1, true, 3, State.INITIALISED, 16)
+                    .as(NodeAdvertisement.Kind.TRANSIENT)
+                    .after(-1)
+                    .withArbiterMark(0xffff)
+                    .text();
+
+            assertThat(text).hasSizeLessThanOrEqualTo(NodeAdvertisement.TEXT_BYTES_MAX);
+            assertThat(NodeAdvertisement.parse(text).arbiterMark()).isEqualTo(bytes <= 71 ? 0xffff : 0);
+        }
+    }
+
+    @Test
     void theLongestTextFits() {
         String endpoint = "x".repeat(NodeAdvertisement.ENDPOINT_BYTES_MAX);
         NodeAdvertisement longest = new NodeAdvertisement(endpoint, -1, -1, true, 999, State.ACCEPTED, 999);
