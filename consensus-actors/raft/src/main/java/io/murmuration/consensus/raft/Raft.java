@@ -333,6 +333,7 @@ public final class Raft {
         }
         replica.leader = message.from();
         election.leaderHeard();
+        takeOver.leaderHeard();
     }
 
     /** Proposes one command; see {@link #propose(List)}. */
@@ -423,9 +424,9 @@ public final class Raft {
 
     /**
      * Returns the change by which this replica would go on alone. It is null unless there are two
-     * voters, and all {@link #configurationsAhead} need this one and are not joint. Its log then has
-     * every committed entry, provided that the group began with these two voters or came to them
-     * through a joint configuration.
+     * voters, and all {@link #configurationsAhead} need this one and are not joint. Its log then
+     * has every committed entry, provided that the group began with these two voters or came to
+     * them through a joint configuration.
      */
     public @Nullable ConfigChange changeOfSurvivor() {
         return replica.log.ask(takeOver::changeOfSurvivor);
@@ -441,7 +442,7 @@ public final class Raft {
         takeOver.seal();
     }
 
-    /** Returns whether the seal is durable. A later term, a take-over and a restart end it. */
+    /** Returns whether the seal is durable. A later term, any leader and a restart end it. */
     public boolean isSealed() {
         return takeOver.isSealed();
     }

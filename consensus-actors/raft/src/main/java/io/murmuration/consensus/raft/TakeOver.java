@@ -107,7 +107,12 @@ final class TakeOver {
         durable |= reply.from() == replica.id() && reply.term() == sealedTerm && !reply.preVote();
     }
 
-    /** No other replica leads the term, as it lacks this vote. Pre-votes change nothing of that. */
+    /** Ends the seal: both voters may have sealed this term, and the other has taken over. */
+    void leaderHeard() {
+        sealedTerm = 0;
+    }
+
+    /** A pre-vote changes neither term nor vote, and so keeps the seal. */
     private boolean holdsSeal() {
         return sealedTerm != 0 && sealedTerm == replica.term;
     }

@@ -14,7 +14,7 @@ import java.util.List;
  *     has two voters, and no configuration from the applied one to the end of the log is joint, or
  *     can commit or elect without this replica
  * @param isSealed whether this process has durably voted for itself in {@code term} by a seal, and
- *     has not led that term. After a restart it must be sealed again, in a later term
+ *     knows of no leader of it. After a restart it must be sealed again, in a later term
  * @param voters of the applied configuration; of both halves if that is joint
  * @param level the feature level of its state
  * @param reliance of the present holders and of commands that are not applied yet, if it leads

@@ -7,6 +7,7 @@ import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
 import io.murmuration.consensus.machine.IncrementalTask;
 import io.murmuration.consensus.machine.MachineErrorException;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.machine.StateMachine;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine that adds numbers and returns the sum. */
@@ -159,6 +161,14 @@ final class CounterMachine implements StateMachine {
     @Override
     public int levelOf(ByteBuffer command) {
         return command.getLong(command.position()) == SECOND_LEVEL ? FeatureLevel.LOCKS : FeatureLevel.FIRST;
+    }
+
+    /** A lock command grants for the TTL of the session whose id is {@link #LOCK}. */
+    @Override
+    public QuietTimes relianceOf(ByteBuffer command, LongUnaryOperator ttlNanos) {
+        return command.getLong(command.position()) == LOCK
+                ? QuietTimes.of(QuietTimes.Kind.LOCKS, ttlNanos.applyAsLong(LOCK) / 1_000_000)
+                : QuietTimes.NONE;
     }
 
     @Override

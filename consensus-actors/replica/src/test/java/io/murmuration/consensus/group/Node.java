@@ -68,6 +68,7 @@ final class Node implements GroupEffects {
     private int answersInTurn;
 
     private int lives;
+    private Permit permit = Permit.ALWAYS;
 
     /** How often watchers were told to open their watches at another replica. */
     int movedWatches;
@@ -138,7 +139,7 @@ final class Node implements GroupEffects {
 
     static GroupSettings settings(ReplicaAddress self, int expected, GroupSettings.Limits limits) {
         RaftSettings raft = RaftSettings.of(self.replica());
-        return new GroupSettings("test", 99, self, expected, raft, Cluster.TICK_NANOS, limits);
+        return new GroupSettings(GroupSettings.STORE, 99, self, expected, raft, Cluster.TICK_NANOS, limits);
     }
 
     /** Restarts the process with a release that supports feature levels up to {@code level}. */
@@ -169,7 +170,14 @@ final class Node implements GroupEffects {
         return new ReplicaAddress(id, "node-" + id, "host-" + id + ":1");
     }
 
+    /** Obeys a permit, also after a restart. */
+    void obey(Permit to) {
+        permit = to;
+        replica.obey(to);
+    }
+
     private void start() {
+        replica.obey(permit);
         replica.start(cluster.seed + 31 * id + 1_000L * ++lives, cluster.now);
     }
 

@@ -117,7 +117,13 @@ final class ElectionStory {
         } else if (message instanceof VoteReply reply && reply.from() != id) {
             answered(reply);
         }
-        if (core.role() != role || core.term() != term || core.leader() != leader) {
+        if (input instanceof RaftInput.Seal && core.term() != term) {
+            tell("seals itself in term " + core.term() + ": it misses the other voter, and asks the arbiter");
+        } else if (input instanceof RaftInput.TakeOver && core.role() != role) {
+            tell("has the vote of the arbiter: it is the leader of term " + core.term() + ", and the only voter");
+            elections.voted(group, core.term(), now, Replicas.of(id), Cause.UNKNOWN);
+            elections.won(group, core.term(), node, now, silent());
+        } else if (core.role() != role || core.term() != term || core.leader() != leader) {
             changed(core, message);
         }
         if (message != null && message.from() == core.leader() && isOfLeader(message)) {
