@@ -8,7 +8,7 @@ import io.murmuration.consensus.queue.QueueKey;
  * at the clock ({@link FeatureLevel#CLOCK_NUMBERS}) stores both. Others derive them from the
  * revision.
  *
- * @param start the revision at which the store began; 0 if it did not begin at the clock
+ * @param start the id after which new generators begin; 0 if the store did not begin at the clock
  * @param item the last number of an item. A multiple of the clock would exceed 2^53, so items are
  *     counted
  */

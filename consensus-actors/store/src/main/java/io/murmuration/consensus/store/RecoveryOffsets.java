@@ -1,6 +1,7 @@
 package io.murmuration.consensus.store;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.NamedKeys;
 import io.murmuration.consensus.config.ConfigKeys;
@@ -18,11 +19,12 @@ import io.murmuration.consensus.topic.TopicKeys;
  * @param revisions the offset of revisions, and of the versions of keys
  * @param numbers the offset of sequential keys
  * @param documents the offset of the versions of documents
+ * @param ids the offset of all id generators, also of those that do not exist yet
  */
-record RecoveryOffsets(long startMicros, long revision, long revisions, long numbers, long documents) {
+record RecoveryOffsets(long startMicros, long revision, long revisions, long numbers, long documents, long ids) {
 
     /** No offset. */
-    static final RecoveryOffsets NONE = new RecoveryOffsets(0, 0, 0, 0, 0);
+    static final RecoveryOffsets NONE = new RecoveryOffsets(0, 0, 0, 0, 0, 0);
 
     /**
      * Is added to a number that is ahead of the clock. 2^40 revisions are ten months at 43,000
@@ -35,29 +37,48 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
     private static final long SEQUENTIAL_KEYS = TopicKeys.RESTORE_JUMP;
 
     /**
-     * Returns the offsets of a store at this revision. Every version of a key or document takes a
+     * Returns the offsets of a store with these keys. Every version of a key or document takes a
      * revision, so an offset that suffices for revisions suffices for them.
      */
-    static RecoveryOffsets of(long newest, RevisionContinuation succession) {
+    static RecoveryOffsets of(KeySpace keys, RevisionContinuation succession) {
+        long newest = keys.revision();
         long micros = succession.startMicros();
         long offset = newest < micros ? micros - newest : STEP;
-        return succession.complete()
-                ? new RecoveryOffsets(micros, newest + offset, offset, 0, 0)
-                : new RecoveryOffsets(micros, newest + offset, offset, SEQUENTIAL_KEYS, offset);
+        // Ids move by the time since the former store began: that many may have been handed out.
+        long ids = offset + Math.max(0, newest - keys.beforeFirstId());
+        if (succession.complete()) {
+            return new RecoveryOffsets(micros, newest + offset, offset, 0, 0, ids);
+        }
+        // A generator that is ahead of the clock may be faster than it.
+        long step = newest < micros && highestId(keys) >= micros ? STEP : 0;
+        return new RecoveryOffsets(micros, newest + offset, offset, SEQUENTIAL_KEYS, offset, ids + step);
+    }
+
+    private static long highestId(KeySpace keys) {
+        long highest = keys.beforeFirstId();
+        for (Version generator : keys.live(KeyRange.prefix(Bytes.of(NamedKeys.IDS.prefix())))) {
+            highest = Math.max(highest, NumberCommand.numberOf(generator.entry()));
+        }
+        return highest;
     }
 
     long revision(long before) {
         return before + revisions;
     }
 
-    /** Moves the last id of a generator, or the last number of an item. */
+    /** Moves the last id of a generator. One that would overflow has no ids left. */
     private long id(long last) {
+        return last + Math.min(ids, Long.MAX_VALUE - last);
+    }
+
+    /** Moves the last number of an item. */
+    private long item(long last) {
         return Math.max(revision, last < startMicros ? 0 : last + Math.min(STEP, Long.MAX_VALUE - last));
     }
 
     /** Returns the numbering after the move of a store that is at revision {@code newest}. */
     Numbering numbering(Numbering before, long newest) {
-        return revisions == 0 ? before : new Numbering(revision, id(before.lastItem(newest)));
+        return revisions == 0 ? before : new Numbering(id(before.beforeFirstId(newest)), item(before.lastItem(newest)));
     }
 
     /** Moves the entry of a key. A deletion has no create revision and no version to move. */

@@ -5,8 +5,8 @@ import io.murmuration.consensus.machine.QuietTimes;
 
 /**
  * How a store follows former ones, whose clients may hold numbers that it knows nothing of. Its
- * revisions and ids continue at the wall clock. Those that are ahead of the clock continue 2^40
- * higher.
+ * revisions continue at the wall clock, or 2^40 higher if they are ahead of it. All id generators
+ * move by one amount, which takes each of them to the clock at least.
  *
  * @param startMicros the wall clock, in microseconds since 1970; 0 to 2^53
  * @param complete whether the state has every write that was ever acknowledged. Then sequential

@@ -371,7 +371,7 @@ public final class Store implements StateMachine, History {
             keys.live(KeyRange.single(key)).forEach(keys::delete);
             keys.finish();
         }
-        RecoveryOffsets offsets = RecoveryOffsets.of(keys.revision(), succession);
+        RecoveryOffsets offsets = RecoveryOffsets.of(keys, succession);
         return new Anew(new StoreSnapshot(keys.freeze(), offsets), offsets.revision());
     }
 

@@ -12,6 +12,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Publication;
 import io.murmuration.consensus.api.QueueItem;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.config.ConfigCodec;
 import io.murmuration.consensus.number.NumberChange;
 import io.murmuration.consensus.queue.QueueCommand;
@@ -25,6 +26,11 @@ class StoreSuccessionTest {
 
     private static final long SECOND = 1_000_000;
     private static final long STEP = 1L << 40;
+    private static final long APART = 500_000_000_000L;
+
+    private static Store copyOf(Store store) {
+        return Stores.restored(Stores.drain(store.freeze()), Bounds.INITIAL);
+    }
 
     private static Store at(long micros, Store former) {
         return Stores.following(former, new RevisionContinuation(micros, false));
@@ -72,14 +78,14 @@ class StoreSuccessionTest {
     void aBackupThatIsRestoredAgainAndAgainRepeatsNoNumber() {
         Store store = Stores.fresh();
         work(store);
-        Store backup = Stores.restored(Stores.drain(store.freeze()), Bounds.INITIAL);
+        Store backup = copyOf(store);
         long[] seen = work(store);
         long seenOfNew = id(store, "new");
         for (int life = 1; life <= 6; life++) {
             store = at(NOON + life * SECOND, backup);
             assertThat(store.revision()).isEqualTo(NOON + life * SECOND);
             if (life == 3) {
-                backup = Stores.restored(Stores.drain(store.freeze()), Bounds.INITIAL);
+                backup = copyOf(store);
             }
             for (int round = 0; round < 20; round++) {
                 long[] next = work(store);
@@ -100,7 +106,7 @@ class StoreSuccessionTest {
         assertThat(Stores.put(store, "a", "x")).isEqualTo(NOON + 1);
         assertThat(items(store)).isEqualTo(NOON + 1);
 
-        Store restarted = Stores.restored(Stores.drain(store.freeze()), Bounds.INITIAL);
+        Store restarted = copyOf(store);
 
         assertThat(id(restarted, "late")).isEqualTo(NOON + 1);
         assertThat(items(restarted)).isEqualTo(NOON + 3);
@@ -121,18 +127,74 @@ class StoreSuccessionTest {
     }
 
     @Test
-    void aGeneratorThatIsAheadOfTheClockMovesNoOtherNumber() {
+    void rangesThatAreApartKeepTheirDistanceThroughEveryKindOfMove() {
+        Store store = Stores.fresh();
+        change(store, SKIP_IDS, "phone", APART);
+        id(store, "phone");
+        id(store, "web");
+        long seen = 1;
+        long[] clocks = {NOON, NOON + SECOND, NOON + 2 * SECOND, NOON - SECOND, NOON + 9 * STEP, NOON + 20 * STEP};
+        for (int life = 0; life < clocks.length; life++) {
+            store = Stores.following(store, new RevisionContinuation(clocks[life], life % 3 == 2));
+
+            long web = id(store, "web");
+            assertThat(web).as("life %s", life).isGreaterThan(seen).isBetween(clocks[life], 1L << 53);
+            assertThat(id(store, "phone")).as("life %s", life).isEqualTo(web + APART);
+            assertThat(id(store, "new in " + life)).as("life %s", life).isEqualTo(web - life - 1);
+            seen = web;
+        }
+    }
+
+    @Test
+    void aBackupWithRangesThatIsRestoredTwiceRepeatsNoIdOfEither() {
+        Store backup = at(NOON, Stores.fresh());
+        change(backup, SKIP_IDS, "phone", NOON + APART);
+        Store first = at(NOON + SECOND, copyOf(backup));
+        long phone = change(first, TAKE_IDS, "phone", SECOND);
+        long web = change(first, TAKE_IDS, "web", SECOND);
+
+        Store second = at(NOON + 2 * SECOND, backup);
+
+        assertThat(id(second, "phone")).isGreaterThan(phone);
+        assertThat(id(second, "web")).isGreaterThan(web);
+    }
+
+    @Test
+    void aGeneratorThatIsFasterThanTheClockRepeatsNoIdIfTheBackupShowsIt() {
+        Store former = at(NOON, Stores.fresh());
+        change(former, TAKE_IDS, "fast", NumberChange.BLOCK);
+        Store backup = copyOf(former);
+        long lost = change(former, TAKE_IDS, "fast", NumberChange.BLOCK);
+
+        Store store = at(NOON + SECOND, backup);
+
+        assertThat(store.revision()).isEqualTo(NOON + SECOND);
+        assertThat(id(store, "fast")).isGreaterThan(lost);
+    }
+
+    @Test
+    void orderlyRestartsMoveIdsOnlyAsFarAsTheClock() {
+        Store store = Stores.fresh();
+        change(store, SKIP_IDS, "phone", APART);
+        for (int life = 1; life <= 10; life++) {
+            store = Stores.following(store, new RevisionContinuation(NOON + life * SECOND, true));
+        }
+
+        assertThat(id(store, "web")).isEqualTo(NOON + 10 * SECOND + 1);
+        assertThat(id(store, "phone")).isEqualTo(NOON + 10 * SECOND + APART + 1);
+    }
+
+    @Test
+    void aGeneratorThatWouldOverflowHasNoIdsLeftAndHarmsNoOther() {
         Store former = Stores.fresh();
-        change(former, SKIP_IDS, "far", 2 * NOON);
         change(former, SKIP_IDS, "full", Long.MAX_VALUE - 5);
         id(former, "near");
 
         Store store = at(NOON, former);
 
+        assertThat(Stores.refused(() -> id(store, "full")).reason()).isEqualTo(Reason.TOO_LARGE);
         assertThat(store.revision()).isEqualTo(NOON);
-        assertThat(id(store, "far")).isEqualTo(2 * NOON + STEP + 1);
-        assertThat(id(store, "near")).isEqualTo(NOON + 1);
-        assertThat(change(store, SKIP_IDS, "full", 0)).isEqualTo(Long.MAX_VALUE);
+        assertThat(id(store, "near")).isEqualTo(NOON + STEP + 2);
     }
 
     @Test
@@ -140,7 +202,7 @@ class StoreSuccessionTest {
         Store store = Stores.fresh();
         Stores.put(store, "a", "x");
         long moved = 7 * STEP;
-        RecoveryOffsets earlier = new RecoveryOffsets(0, 0, moved, 0, 0);
+        RecoveryOffsets earlier = new RecoveryOffsets(0, 0, moved, 0, 0, 0);
         store = Stores.restored(Stores.drain(new StoreSnapshot(store.keys().freeze(), earlier)), Bounds.INITIAL);
 
         assertThat(id(store, "new")).isEqualTo(moved + 1);
