@@ -21,7 +21,8 @@ final class NodeStatus implements AutoCloseable {
 
     /**
      * Returns why the node cannot be used; empty if it is a member, the store has a leader with a
-     * majority, and this node is up to date. Asks the leader, for up to 4 s.
+     * majority, this node is up to date and votes if it is needed, and its ports serve. Asks the
+     * leader, for up to 6 s.
      */
     Optional<String> problem() {
         if (!lifecycle.isRunning()) {

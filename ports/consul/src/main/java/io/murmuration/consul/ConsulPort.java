@@ -8,6 +8,7 @@ import akka.actor.typed.ExtensionId;
 import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consul.internal.port.Port;
 import io.murmuration.consul.internal.port.PortSettings;
@@ -72,6 +73,7 @@ public final class ConsulPort implements Extension {
      */
     public CompletionStage<InetSocketAddress> start() {
         if (started.compareAndSet(false, true)) {
+            StartingPorts.get(system).opens("Consul");
             system.dispatchers().lookup(Aside.WORK).execute(this::open);
         }
         return address.minimalCompletionStage();
@@ -101,6 +103,7 @@ public final class ConsulPort implements Extension {
         } catch (IOException | RuntimeException | LinkageError e) { // Akka ends the process at the last
             LOG.error("Consul port not opened: {}", e.getMessage());
             ConsulFigures.notOpen(String.valueOf(e.getMessage())).report(system);
+            StartingPorts.get(system).report("Consul", String.valueOf(e.getMessage()));
             address.completeExceptionally(e);
         }
     }

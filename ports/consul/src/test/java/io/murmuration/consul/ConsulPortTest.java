@@ -12,6 +12,7 @@ import io.murmuration.consensus.UserAdmin;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Permission;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PrivateFiles;
@@ -246,6 +247,8 @@ class ConsulPortTest {
             assertThatThrownBy(() -> start("murmuration.consul.bind.port = " + taken.getLocalPort()))
                     .hasMessageContaining("murmuration.consul.bind.");
             assertThat(ConsulFigures.of(system).orElseThrow().notServing()).contains(":" + taken.getLocalPort());
+            assertThat(StartingPorts.get(system).notServing().orElseThrow())
+                    .contains("Consul", ":" + taken.getLocalPort());
         }
     }
 

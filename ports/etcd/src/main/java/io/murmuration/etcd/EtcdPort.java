@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.etcd.internal.Services;
 import io.murmuration.etcd.internal.http.Listener;
@@ -59,6 +60,7 @@ public final class EtcdPort implements Extension {
      */
     public CompletionStage<InetSocketAddress> start() {
         if (started.compareAndSet(false, true)) {
+            StartingPorts.get(system).opens("etcd");
             system.dispatchers().lookup(Aside.WORK).execute(this::open);
         }
         return address.minimalCompletionStage();
@@ -82,9 +84,11 @@ public final class EtcdPort implements Extension {
                             () -> listener.close().thenApply(closed -> Done.getInstance()));
             services.listening(listener.address(), settings.clientUrl());
             LOG.info("etcd port opened: address={}", listener.address());
+            StartingPorts.get(system).report("etcd", "");
             address.complete(listener.address());
         } catch (IOException | RuntimeException | LinkageError e) { // Akka ends the process at the last
             LOG.error("etcd port not opened: {}", e.getMessage());
+            StartingPorts.get(system).report("etcd", String.valueOf(e.getMessage()));
             address.completeExceptionally(e);
         }
     }

@@ -11,6 +11,7 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.zookeeper.internal.port.Sockets;
 import java.io.IOException;
@@ -74,6 +75,7 @@ public final class ZooKeeperPort implements Extension {
      */
     public CompletionStage<InetSocketAddress> start() {
         if (started.compareAndSet(false, true)) {
+            StartingPorts.get(system).opens("ZooKeeper");
             system.dispatchers().lookup(Aside.WORK).execute(this::open);
         }
         return address.minimalCompletionStage();
@@ -102,6 +104,7 @@ public final class ZooKeeperPort implements Extension {
         } catch (IOException | RuntimeException e) {
             LOG.error("ZooKeeper port not opened: {}", e.getMessage());
             LocalTree.get(system).report(PortFigures.notOpen(String.valueOf(e.getMessage())));
+            StartingPorts.get(system).report("ZooKeeper", String.valueOf(e.getMessage()));
             address.completeExceptionally(e);
         }
     }

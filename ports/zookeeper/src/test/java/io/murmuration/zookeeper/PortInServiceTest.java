@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -63,9 +64,14 @@ class PortInServiceTest {
             create("murmuration.membership.bind.port = " + taken.getLocalPort());
             new Socket(LOOPBACK, address().getPort()).close();
             await(port -> port.notServing().contains(":" + taken.getLocalPort()));
+            assertThat(StartingPorts.get(system).notServing().orElseThrow())
+                    .contains("ZooKeeper", ":" + taken.getLocalPort());
         }
 
         await(PortFigures::serves);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> StartingPorts.get(system).notServing().isEmpty());
         await(port -> port.closed().get("done") == 1);
     }
 

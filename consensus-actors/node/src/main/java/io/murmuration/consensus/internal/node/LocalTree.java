@@ -137,8 +137,11 @@ public final class LocalTree implements Extension {
         return why.isEmpty() ? "it has no replica of the store yet" : why;
     }
 
-    /** Returns why the node can take no new client; empty if it can. */
-    public String whyNotServing() {
+    /**
+     * Returns what this node itself lacks to take clients; empty if nothing. The whole cluster may
+     * still wait: for a quiet time, an import or a feature level, which no rollout may wait for.
+     */
+    public String whyNotReady() {
         String stopped = whyStopped();
         if (!stopped.isEmpty()) {
             return stopped;
@@ -148,14 +151,24 @@ public final class LocalTree implements Extension {
             return "it knows no leader";
         } else if (status.replicas().stream().noneMatch(each -> each.address().replica() == status.replica())) {
             return "its replica has not joined the cluster yet";
+        }
+        return Objects.requireNonNull(replica).ageNanos() > MAX_AGE_NANOS
+                ? "its replica has not caught up with the leader yet"
+                : "";
+    }
+
+    /** Returns why the node can take no new client; empty if it can. */
+    public String whyNotServing() {
+        String own = whyNotReady();
+        if (!own.isEmpty()) {
+            return own;
         } else if (tree().isClosed()) {
             return "the cluster was restored or recovered, and waits for the time-out of its former sessions:"
                     + " `murmuration raft status` shows for how long";
         } else if (tree().isImporting()) {
             return "an import of the tree has not finished: wait for `murmuration zookeeper import`, or run it again";
-        } else if (Objects.requireNonNull(replica).ageNanos() > MAX_AGE_NANOS) {
-            return "its replica has not caught up with the leader yet";
         }
+        GroupStatus status = status();
         return status.level() < FeatureLevel.TREE
                 ? "the cluster is at feature level " + status.level() + ", and ZooKeeper's protocol needs "
                         + FeatureLevel.TREE + ": update the nodes below that level"

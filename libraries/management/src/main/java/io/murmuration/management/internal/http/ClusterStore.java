@@ -20,6 +20,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.autopilot.Goal;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.exchange.AutopilotReport;
@@ -175,6 +176,11 @@ public class ClusterStore {
     /** Returns whether this node stores nothing and does not vote. */
     public boolean isClient() {
         return coordination().settings().role() == CoordinationSettings.Role.CLIENT;
+    }
+
+    /** Returns the goal that the autopilot has while this node leads. */
+    public Goal goal() {
+        return coordination().settings().goal();
     }
 
     /** Finds keys. */

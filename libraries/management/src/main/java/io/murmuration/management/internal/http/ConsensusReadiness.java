@@ -1,20 +1,33 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.consensus.autopilot.Goal;
+import io.murmuration.consensus.autopilot.PromotionWait;
+import io.murmuration.consensus.autopilot.PromotionWait.Advice;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.membership.member.MembershipView;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Readiness for consensus: the group has a leader with a majority, and this node has applied what
  * was committed when it started. A client needs only the leader. So does a transient node without
- * a replica, if its heap would hold the store.
+ * a replica, if its heap would hold the store. A new replica also votes if its vote is needed, and
+ * the ports of the node have begun to serve.
  */
 final class ConsensusReadiness {
+
+    /** The answers of the leader. */
+    private record Said(GroupStatus status, AutopilotReport report) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConsensusReadiness.class);
 
     private static final long ANSWER_MILLIS = 2_000;
 
@@ -28,12 +41,21 @@ final class ConsensusReadiness {
     /** The cluster of that index: a recovered one may have a shorter log. */
     private volatile long cluster;
 
+    /** The cluster in which this node no longer waits for its vote, whichever voter fails. */
+    private volatile long settledIn;
+
+    private final PromotionWait promotion = new PromotionWait();
+
     ConsensusReadiness(ManagedNode node) {
         this.node = node;
     }
 
     /** Returns why this node is not ready; empty if it is. */
     Optional<String> notReady() throws InterruptedException {
+        return ofStore().or(node::startingPort);
+    }
+
+    private Optional<String> ofStore() throws InterruptedException {
         Optional<ClusterStore> known = node.store();
         if (known.isEmpty()) {
             return Optional.of("this node takes no part in consensus");
@@ -53,7 +75,10 @@ final class ConsensusReadiness {
             return Optional.of(store.waiting());
         }
         if (isTransientClient() && store.waiting().isEmpty()) {
-            wanted = 0; // it stays ready when it gets a replica
+            // It stays ready when it gets a replica.
+            wanted = 0;
+            cluster = leader.get().clusterId();
+            settledIn = leader.get().clusterId();
             return Optional.empty();
         }
         return store.isClient() ? Optional.empty() : behind(store, leader.get());
@@ -87,15 +112,69 @@ final class ConsensusReadiness {
             return Optional.of("the replica of this node does not answer");
         }
         long applied = own.get().appliedIndex();
-        return applied >= wanted
-                ? Optional.empty()
-                : Optional.of("this node has applied " + applied + " of the " + wanted
-                        + " entries that were committed when it started");
+        if (applied < wanted) {
+            return Optional.of("this node has applied " + applied + " of the " + wanted
+                    + " entries that were committed when it started");
+        }
+        if (settledIn != leader.clusterId() && !votes(own.get())) {
+            Optional<String> vote = awaitedVote(store, own.get().replica());
+            if (vote.isPresent()) {
+                return vote;
+            }
+        }
+        settledIn = leader.clusterId();
+        return Optional.empty();
+    }
+
+    /** A new replica may not have applied the entry that adds it yet. */
+    private static boolean votes(GroupStatus own) {
+        return own.replicas().stream()
+                .anyMatch(each -> each.address().replica() == own.replica()
+                        && !each.role().equals("learner"));
+    }
+
+    /** Asks the leader again, as its first answer may be from before this learner joined. */
+    private Optional<String> awaitedVote(ClusterStore store, long replica) throws InterruptedException {
+        Optional<Said> said = answer(store.group("").thenCombine(store.autopilot(), Said::new));
+        if (said.isEmpty()) {
+            return Optional.of("the leader has not said yet whether the vote of this node is needed");
+        }
+        GroupStatus leader = said.get().status();
+        AutopilotReport report = said.get().report();
+        Advice advice = report.paused() ? Advice.READY : advise(replica, leader, goalOf(leader, report, store.goal()));
+        String word = report.word().isEmpty() ? "" : "; the autopilot says: " + report.word();
+        if (advice == Advice.STALLED) {
+            LOG.warn("this node is ready without a vote: the leader does not make it a voter{}", word);
+        }
+        return advice == Advice.WAIT
+                ? Optional.of("the vote of this node is needed, and it is not a voter yet" + word)
+                : Optional.empty();
+    }
+
+    private synchronized Advice advise(long replica, GroupStatus leader, Goal goal) {
+        return promotion.advise(replica, leader, node.view(), goal, System.nanoTime());
+    }
+
+    /** The settings of this node stand in for those that the leader has not published. */
+    private Goal goalOf(GroupStatus leader, AutopilotReport report, Goal own) {
+        boolean isTransient = leader.replicas().stream()
+                .filter(each -> each.address().replica() == leader.leader())
+                .findFirst()
+                .flatMap(each -> node.view().member(each.address().node()))
+                .flatMap(NodeAdvertisement::of)
+                .map(NodeAdvertisement::isTransient)
+                .orElse(own.isTransient());
+        int voters = report.wanted() == 0 ? own.voters() : report.wanted();
+        return new Goal(voters, own.absenceNanos(), isTransient, own.named());
     }
 
     private static Optional<GroupStatus> status(ClusterStore store, String endpoint) throws InterruptedException {
+        return answer(store.group(endpoint));
+    }
+
+    private static <T> Optional<T> answer(CompletionStage<T> asked) throws InterruptedException {
         try {
-            return Optional.of(store.group(endpoint).toCompletableFuture().get(ANSWER_MILLIS, TimeUnit.MILLISECONDS));
+            return Optional.of(asked.toCompletableFuture().get(ANSWER_MILLIS, TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         }

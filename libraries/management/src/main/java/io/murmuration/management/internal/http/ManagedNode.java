@@ -81,6 +81,11 @@ public interface ManagedNode {
         return Optional.empty();
     }
 
+    /** Returns why a port for clients has not served yet; empty if all have. */
+    default Optional<String> startingPort() {
+        return Optional.empty();
+    }
+
     /** Returns why this node is not ready for requests; empty if it is. */
     Optional<String> notReady();
 

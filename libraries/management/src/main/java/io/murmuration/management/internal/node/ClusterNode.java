@@ -148,6 +148,11 @@ final class ClusterNode implements ManagedNode {
     }
 
     @Override
+    public Optional<String> startingPort() {
+        return metrics.startingPort();
+    }
+
+    @Override
     public CompletionStage<String> storeVersion() {
         return observer.map(ConsensusObserver::stats)
                 .orElseGet(() -> CompletableFuture.failedStage(new IllegalStateException("no consensus")))

@@ -5,6 +5,7 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Recording;
@@ -52,6 +53,10 @@ public final class MetricSource {
 
     Optional<ConsulFigures> consul() {
         return ConsulFigures.of(system);
+    }
+
+    Optional<String> startingPort() {
+        return StartingPorts.get(system).notServing();
     }
 
     long heapBytes() {

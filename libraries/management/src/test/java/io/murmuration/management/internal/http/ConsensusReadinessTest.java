@@ -2,10 +2,12 @@ package io.murmuration.management.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +59,56 @@ class ConsensusReadinessTest {
         store.groups.put("", StubStore.view(1, "leader", 99, 99));
         store.groups.put("h:2", StubStore.view(2, "follower", 99, 42));
         assertThat(ready("?agreement", 200)).isEqualTo("{\"ready\":true}");
+    }
+
+    /** Gives the group these voters beside the leader, and this node that role. */
+    private void group(int others, String role) {
+        List<ReplicaStatus> replicas = new ArrayList<>();
+        replicas.add(new ReplicaStatus(new ReplicaAddress(1, "beta", "h:1"), "leader", 42, true, ""));
+        replicas.add(new ReplicaStatus(store.own.orElseThrow(), role, 42, true, "replicate"));
+        for (int id = 3; id < 3 + others; id++) {
+            replicas.add(new ReplicaStatus(new ReplicaAddress(id, "n" + id, "h:" + id), "voter", 42, true, ""));
+        }
+        store.groups.put("", StubStore.view(1, "leader", 42, 42).with(replicas, 2));
+        store.groups.put("h:2", StubStore.view(2, "follower", 42, 42).with(replicas, 2));
+    }
+
+    @Test
+    void aLearnerWhoseVoteIsNeededIsReadyWhenItVotes() throws IOException {
+        group(1, "learner");
+        assertThat(ready("?agreement", 503)).contains("the vote of this node is needed", "the autopilot says");
+        ready("", 200);
+
+        group(1, "voter");
+        ready("?agreement", 200);
+    }
+
+    @Test
+    void aLearnerIsReadyWhileTheAutopilotIsPaused() throws IOException {
+        group(1, "learner");
+        store.paused = true;
+
+        ready("?agreement", 200);
+    }
+
+    @Test
+    void aLearnerThatWasReadyStaysReadyWhenAVoterIsLost() throws IOException {
+        group(2, "learner");
+        ready("?agreement", 200);
+
+        group(1, "learner");
+        ready("?agreement", 200);
+    }
+
+    @Test
+    void aNodeIsReadyWhenItsPortsServe() throws IOException {
+        group(1, "voter");
+        node.startingPort = Optional.of("a port is opening");
+        assertThat(ready("?agreement", 503)).contains("a port is opening");
+        ready("", 200);
+
+        node.startingPort = Optional.empty();
+        ready("?agreement", 200);
     }
 
     @Test

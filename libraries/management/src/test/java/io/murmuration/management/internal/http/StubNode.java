@@ -33,6 +33,7 @@ final class StubNode implements ManagedNode {
 
     volatile MembershipView view = view(1, member("alpha", MemberState.ALIVE), member("beta", MemberState.SUSPECT));
     volatile String notReady = "";
+    volatile Optional<String> startingPort = Optional.empty();
     volatile Optional<ClusterStore> store = Optional.empty();
 
     static Member member(String name, MemberState state) {
@@ -97,6 +98,11 @@ final class StubNode implements ManagedNode {
     @Override
     public CompletionStage<List<Metric>> metrics() {
         return CompletableFuture.completedFuture(List.of(Metric.counter("murmuration_probes_total", "Probes", 12)));
+    }
+
+    @Override
+    public Optional<String> startingPort() {
+        return startingPort;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.autopilot.Goal;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
@@ -62,6 +63,7 @@ final class StubStore extends ClusterStore {
     final CopyOnWriteArrayList<KeyValue> entries = new CopyOnWriteArrayList<>();
     volatile String waiting = "";
     volatile boolean client;
+    volatile boolean paused;
     volatile Optional<ReplicaAddress> own = Optional.empty();
 
     /** Answers that replace the usual ones, by endpoint; empty for the leader. */
@@ -217,7 +219,12 @@ final class StubStore extends ClusterStore {
 
     @Override
     public CompletionStage<AutopilotReport> autopilot() {
-        return answer("autopilot", new AutopilotReport(3, false, "3 voters, 1 may fail", "", List.of("mend it")));
+        return answer("autopilot", new AutopilotReport(3, paused, "3 voters, 1 may fail", "", List.of("mend it")));
+    }
+
+    @Override
+    public Goal goal() {
+        return new Goal(1, 600_000_000_000L);
     }
 
     @Override

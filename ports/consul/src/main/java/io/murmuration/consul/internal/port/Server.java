@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consul.internal.agent.Agent;
 import io.murmuration.consul.internal.agent.Maintenances;
 import io.murmuration.consul.internal.agent.Sweep;
@@ -196,8 +197,10 @@ final class Server {
 
     private void tick() {
         if (!isClosed) {
+            String notServing = waitsFor.isEmpty() ? status.whyNoContact() : waitsFor;
+            StartingPorts.get(system).report("Consul", notServing);
             new ConsulFigures(
-                            waitsFor.isEmpty() ? status.whyNoContact() : waitsFor,
+                            notServing,
                             connections.getAsInt(),
                             datacenters.waiting() + kvRoutes.waiting(),
                             agent.size(),

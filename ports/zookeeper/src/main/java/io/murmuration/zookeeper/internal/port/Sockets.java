@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consensus.transport.ByteStream;
 import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.consensus.transport.Listener;
@@ -46,6 +47,7 @@ public final class Sockets {
     final ByteBuffer scratch = ByteBuffer.allocateDirect(64 << 10);
 
     private final LocalTree replica;
+    private final StartingPorts starting;
     private final NodeStart node;
     private final ServerSocketChannel channel;
     private final InetSocketAddress address;
@@ -65,6 +67,7 @@ public final class Sockets {
         address = (InetSocketAddress) channel.getLocalAddress();
         keys = SecuritySettings.from(system.settings().config()).keys();
         replica = LocalTree.get(system);
+        starting = StartingPorts.get(system);
         node = new NodeStart(coordination.kv(), replica);
         admission = new Admission(keys, insecure, replica);
         StoreCalls effects = new StoreCalls(coordination.kv().client(), replica.thread(), this::wake);
@@ -114,6 +117,7 @@ public final class Sockets {
         } catch (IOException e) {
             LOG.error("ZooKeeper port takes no connections: address={}", address, e);
             replica.report(PortFigures.notOpen("the port takes no connections: " + e.getMessage()));
+            starting.report("ZooKeeper", "it takes no connections: " + e.getMessage());
             return;
         }
         replica.listen(server, this::failed);
@@ -147,6 +151,7 @@ public final class Sockets {
             admission.checkAgain();
             server.tick();
             node.tick();
+            starting.report("ZooKeeper", replica.whyNotReady());
             replica.report(server.figures().forNode());
         }
     }

@@ -175,6 +175,9 @@ class ThreeServersTest {
         // A session that the log of this node lacks may have the longest time-out.
         cluster.time().advance(Duration.ofSeconds(39));
 
+        assertThat(LocalTree.get(left.node.system()).whyNotReady())
+                .as("no rollout waits")
+                .isEmpty();
         assertThat(new TestClient(left).connect(0, null, 0)).isZero();
         cluster.time().advance(Duration.ofSeconds(2));
         assertThat(left.server.figures().notServing()).isEmpty();
