@@ -1,5 +1,6 @@
 package io.murmuration.consensus.autopilot;
 
+import io.murmuration.consensus.autopilot.ReplicaInfo.Tenure;
 import io.murmuration.consensus.autopilot.Step.HandOver;
 import io.murmuration.consensus.autopilot.Step.Reseat;
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -58,11 +59,34 @@ public final class PromotionWait {
                 replicas.indexOf(own),
                 new ReplicaStatus(own.address(), own.role(), status.commitIndex(), true, "replicate"));
         GroupView caughtUp = GroupView.of(status.with(replicas, status.level()), view, absenceTracker, goal, true);
-        if (!lacksVoters(caughtUp, goal) || !isPromoted(replica, caughtUp, goal)) {
+        GroupView expected = withSilentVotersGone(caughtUp, active);
+        if (!lacksVoters(expected, goal) || !isPromoted(replica, expected, goal)) {
             return Advice.READY;
         }
         noteProgress(status, status.commitIndex() - own.matchIndex(), nowNanos);
         return nowNanos - progressNanos < PATIENCE_NANOS ? Advice.WAIT : Advice.STALLED;
+    }
+
+    /**
+     * A transient voter that the leader does not hear returns or is replaced within seconds. A new
+     * node cannot tell which: it may never have known that member.
+     */
+    private static GroupView withSilentVotersGone(GroupView group, List<Long> active) {
+        List<ReplicaInfo> replicas = new ArrayList<>();
+        for (ReplicaInfo each : group.replicaInfos()) {
+            Tenure tenure = each.tenure();
+            if (each.voter()
+                    && tenure.isTransient()
+                    && each.replica() != group.leader()
+                    && !active.contains(each.replica())) {
+                Tenure gone = new Tenure(tenure.leaves(), true, true, tenure.named());
+                replicas.add(new ReplicaInfo(
+                        each.replica(), each.node(), each.zone(), true, each.mayVote(), false, 1, gone));
+            } else {
+                replicas.add(each);
+            }
+        }
+        return new GroupView(group.leader(), replicas, group.coming(), group.wanted());
     }
 
     private void noteProgress(GroupStatus status, long lag, long nowNanos) {

@@ -117,6 +117,17 @@ class PromotionWaitTest {
     }
 
     @Test
+    void theSuccessorOfAVoterThatItNeverKnewWaitsUntilThatOneReturns() {
+        group("abc", "d");
+        replica('c', "voter", COMMIT, false);
+        members.remove("c");
+        assertThat(waiting()).isEqualTo("d");
+
+        replica('c', "voter", COMMIT, true);
+        assertThat(waiting()).isEmpty();
+    }
+
+    @Test
     void nobodyWaitsToMakeTheVotersEvenOrForAnotherLearner() {
         goal = new Goal(5, 600 * SECOND, true, List.of());
         group("abc", "d");
