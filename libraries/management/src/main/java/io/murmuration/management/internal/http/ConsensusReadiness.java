@@ -44,6 +44,9 @@ final class ConsensusReadiness {
     /** The cluster in which this node no longer waits for its vote, whichever voter fails. */
     private volatile long settledIn;
 
+    /** The cluster in which it was ready without a replica. It stays ready when it gets one. */
+    private volatile long clientIn;
+
     private final PromotionWait promotion = new PromotionWait();
 
     ConsensusReadiness(ManagedNode node) {
@@ -74,14 +77,12 @@ final class ConsensusReadiness {
         if (unfit.isPresent() && !store.waiting().isEmpty()) {
             return Optional.of(store.waiting());
         }
-        if (isTransientClient() && store.waiting().isEmpty()) {
-            // It stays ready when it gets a replica.
-            wanted = 0;
-            cluster = leader.get().clusterId();
-            settledIn = leader.get().clusterId();
-            return Optional.empty();
+        if (isTransientClient() && store.waiting().isEmpty() && !node.hasReplica()) {
+            clientIn = leader.get().clusterId();
         }
-        return store.isClient() ? Optional.empty() : behind(store, leader.get());
+        return store.isClient() || clientIn == leader.get().clusterId()
+                ? Optional.empty()
+                : behind(store, leader.get());
     }
 
     private Optional<NodeAdvertisement> advertised() {

@@ -81,6 +81,11 @@ public interface ManagedNode {
         return Optional.empty();
     }
 
+    /** Returns whether the node has taken a replica of the store, which it advertises later. */
+    default boolean hasReplica() {
+        return false;
+    }
+
     /** Returns why a port for clients has not served yet; empty if all have. */
     default Optional<String> startingPort() {
         return Optional.empty();

@@ -148,6 +148,11 @@ final class ClusterNode implements ManagedNode {
     }
 
     @Override
+    public boolean hasReplica() {
+        return observer.filter(ConsensusObserver::hasReplica).isPresent();
+    }
+
+    @Override
     public Optional<String> startingPort() {
         return metrics.startingPort();
     }

@@ -37,6 +37,7 @@ final class ConsensusObserver implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(Daemons.named("reachability"));
     private volatile @Nullable Future<?> checks;
     private volatile String waiting = "the search for a cluster has not started yet";
+    private volatile boolean hasReplica;
 
     /** @param system whose catalogue of services and configuration start when they are used */
     ConsensusObserver(Coordination coordination, Membership membership, ActorSystem<?> system) {
@@ -50,6 +51,11 @@ final class ConsensusObserver implements AutoCloseable {
 
     ClusterStore store() {
         return store;
+    }
+
+    /** Returns whether the node has joined with a replica. It changes before the wait ends. */
+    boolean hasReplica() {
+        return hasReplica;
     }
 
     /** Returns what consensus has counted on this node. */
@@ -126,7 +132,8 @@ final class ConsensusObserver implements AutoCloseable {
             stopped.accept(end.why());
         } else if (event instanceof CoordinationEvent.Waiting reason) {
             waiting = reason.why();
-        } else if (event instanceof CoordinationEvent.Joined) {
+        } else if (event instanceof CoordinationEvent.Joined joined) {
+            hasReplica = joined.replicaId() != 0;
             waiting = "";
             reachability.stopped(false);
             stopped.accept("");

@@ -2,13 +2,21 @@ package io.murmuration.management.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.NodeId;
+import io.murmuration.membership.member.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,6 +105,33 @@ class ConsensusReadinessTest {
         ready("?agreement", 200);
 
         group(1, "learner");
+        ready("?agreement", 200);
+    }
+
+    private void advertiseNoReplica() {
+        String said = new NodeAdvertisement("h:2", 0xc1, 0, true, 3, NodeAdvertisement.State.INITIALISED, 2)
+                .as(NodeAdvertisement.Kind.TRANSIENT)
+                .text();
+        Attributes attributes = new Attributes(
+                1, new Address("127.0.0.1", 7100), Map.of(NodeAdvertisement.ENDPOINT, said), Tags.none(), 1, 1);
+        node.view = StubNode.view(1, new Member(new NodeId("alpha", 1), 0, MemberState.ALIVE, attributes));
+        store.own = Optional.empty();
+    }
+
+    @Test
+    void aTransientNodeThatHasNotAdvertisedItsReplicaYetIsNoClient() throws IOException {
+        advertiseNoReplica();
+        node.hasReplica = true;
+
+        assertThat(ready("?agreement", 503)).contains("no replica yet");
+    }
+
+    @Test
+    void aTransientClientStaysReadyWhileItGetsAReplica() throws IOException {
+        advertiseNoReplica();
+        ready("?agreement", 200);
+
+        node.hasReplica = true;
         ready("?agreement", 200);
     }
 

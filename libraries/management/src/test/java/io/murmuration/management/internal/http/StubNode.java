@@ -33,6 +33,7 @@ final class StubNode implements ManagedNode {
 
     volatile MembershipView view = view(1, member("alpha", MemberState.ALIVE), member("beta", MemberState.SUSPECT));
     volatile String notReady = "";
+    volatile boolean hasReplica;
     volatile Optional<String> startingPort = Optional.empty();
     volatile Optional<ClusterStore> store = Optional.empty();
 
@@ -98,6 +99,11 @@ final class StubNode implements ManagedNode {
     @Override
     public CompletionStage<List<Metric>> metrics() {
         return CompletableFuture.completedFuture(List.of(Metric.counter("murmuration_probes_total", "Probes", 12)));
+    }
+
+    @Override
+    public boolean hasReplica() {
+        return hasReplica;
     }
 
     @Override
