@@ -85,7 +85,7 @@ final class Grounds {
             String why = whyNotEmpty(seen, seeds);
             return why.isEmpty() ? "" : named + ", which may still run: " + why;
         }
-        Address missing = mayReturn(record, seen.fleet(), seeds);
+        Address missing = mayReturn(record, seen, seeds);
         if (missing != null && calls.unchangedNanos() < settings.returnNanos()) {
             return "the store has lost its majority, and waits for the voter at " + missing + " for "
                     + settings.returnNanos() / SECOND + " s. Then it continues without the writes that only the missing"
@@ -130,12 +130,18 @@ final class Grounds {
     }
 
     /** Returns a voter that the seeds list, and at whose address nobody answers. */
-    private static @Nullable Address mayReturn(ClusterRecord record, Fleet fleet, @Nullable List<Address> seeds) {
+    private static @Nullable Address mayReturn(ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
         return record.voters.stream()
                 .filter(voter -> seeds == null || seeds.stream().anyMatch(voter::isSameAs))
-                .filter(voter -> fleet.listed(List.of(voter)).isEmpty())
+                .filter(voter -> seen.fleet().listed(List.of(voter)).stream().noneMatch(each -> answers(each, seen)))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** A node that is cut off goes on taking the others for live members. */
+    private static boolean answers(Instance member, Situation seen) {
+        return !member.holds(seen.cluster())
+                || seen.survey().hasAnswered(member.advertisement().replicaId());
     }
 
     private static long replicasAhead(Situation seen) {
