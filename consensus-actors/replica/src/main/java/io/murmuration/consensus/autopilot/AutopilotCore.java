@@ -29,6 +29,11 @@ public final class AutopilotCore {
         /** Returns the members as it sees them. */
         MembershipView view();
 
+        /** Returns those members with what they advertise. A node may keep them parsed. */
+        default Fleet fleet() {
+            return Fleet.of(view());
+        }
+
         /** Calls {@link AutopilotCore#wake} after a delay. At most one such call is due. */
         void wakeAfter(Duration delay);
 
@@ -141,7 +146,7 @@ public final class AutopilotCore {
         wakeDue = false;
         if (busy) {
             lookSoon();
-        } else if (leads && (goal.isTransient() || Fleet.of(node.view()).isAnyLeaving())) {
+        } else if (leads && (goal.isTransient() || node.fleet().isAnyLeaving())) {
             // The other steps keep the pace of the ticks.
             look();
         }
@@ -150,7 +155,7 @@ public final class AutopilotCore {
     /** A {@link #TICK} has passed. */
     public void tick(long nowNanos) {
         if (!leads) {
-            List<Long> live = Fleet.of(node.view()).instances().stream()
+            List<Long> live = node.fleet().instances().stream()
                     .filter(each -> each.member().isLive() && each.holds(group.clusterId()))
                     .map(each -> each.advertisement().replicaId())
                     .toList();

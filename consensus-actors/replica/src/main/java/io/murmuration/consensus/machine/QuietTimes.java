@@ -54,9 +54,6 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
 
     /** Returns whether no time of the other one is longer. */
     public boolean covers(QuietTimes other) {
-        return locks >= other.locks
-                && elections >= other.elections
-                && etcd >= other.etcd
-                && zookeeper >= other.zookeeper;
+        return locks >= other.locks && elections >= other.elections && etcd >= other.etcd && zookeeper >= other.zookeeper;
     }
 }

@@ -3,6 +3,7 @@ package io.murmuration.lab.deploy;
 import io.murmuration.consensus.autopilot.AutopilotCore;
 import io.murmuration.consensus.autopilot.JoinRetry;
 import io.murmuration.consensus.autopilot.OwnReplica;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
@@ -275,6 +276,11 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
     @Override
     public MembershipView view() {
         return node.gossip.view();
+    }
+
+    @Override
+    public Fleet fleet() {
+        return node.gossip.fleet();
     }
 
     @Override

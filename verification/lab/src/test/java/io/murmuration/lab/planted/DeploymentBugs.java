@@ -36,6 +36,18 @@ final class DeploymentBugs {
             Bug.of("handover", "the only voter forgets in a crash that the other one was removed")
                     .at("group.GroupReplica", "boolean hadOthers = !votesAlone;", "boolean hadOthers = false;")
                     .foundBy("PROGRESS"),
+            Bug.of("handover", "a node that leaves does not say so")
+                    .at("autopilot.HandoverCore", "node.leaves(Stage.LEAVING);", "")
+                    .foundBy("HANDED_OVER"),
+            Bug.of("handover", "the autopilot stays busy after a step")
+                    .at(
+                            "autopilot.AutopilotCore",
+                            "failures = failure == null",
+                            "busy = true; failures = failure == null")
+                    .foundBy("HANDED_OVER", "PROGRESS"),
+            Bug.of("handover", "a spare keeps a replica that is too many")
+                    .at("autopilot.SpareCore", "node.giveUpReplica(PATIENCE);", "")
+                    .foundBy("PROGRESS"),
             Bug.of("handover", "a dead voter is removed without an heir")
                     .at(
                             "autopilot.Autopilot",
