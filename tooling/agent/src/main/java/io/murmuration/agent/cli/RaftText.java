@@ -22,7 +22,7 @@ final class RaftText {
             String waiting = status.path("waiting").asText();
             lines.add("no replica answers " + status.path("asked").asText()
                     + (waiting.isEmpty() ? "" : ", which is waiting: " + waiting));
-            lines.addAll(lostMajority(status));
+            lines.addAll(troubles(status));
             lines.addAll(ports(status));
             return lines;
         }
@@ -44,7 +44,7 @@ final class RaftText {
                     active(replica));
         }
         lines.addAll(table.lines());
-        lines.addAll(lostMajority(status));
+        lines.addAll(troubles(status));
         if (status.has("quiet")) {
             lines.add(status.path("quiet").path("text").asText());
         }
@@ -88,10 +88,21 @@ final class RaftText {
         return List.of(store + "'s port of " + status.path("asked").asText() + what);
     }
 
-    private static List<String> lostMajority(JsonNode status) {
-        return status.has("lost_majority")
-                ? List.of(status.path("lost_majority").asText())
-                : List.of();
+    private static List<String> troubles(JsonNode status) {
+        List<String> lines = new ArrayList<>();
+        if (status.has("lost_majority")) {
+            lines.add(status.path("lost_majority").asText());
+        }
+        JsonNode arbiter = status.path("arbiter");
+        if (!arbiter.path("problem").asText().isEmpty()) {
+            lines.add("the arbiter " + arbiter.path("place").asText() + " does not work: "
+                    + arbiter.path("problem").asText());
+        }
+        if (!arbiter.path("loss").asText().isEmpty()) {
+            lines.add("acknowledged writes may be lost: this cluster continues from "
+                    + arbiter.path("loss").asText());
+        }
+        return lines;
     }
 
     /** Lists what was recovered at running nodes, and which nodes have followed. */

@@ -27,6 +27,7 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.rights.Area;
@@ -266,6 +267,11 @@ public class ClusterStore {
     /** Makes a live node remove its replicas from all groups for good. */
     public CompletionStage<Void> decommission(ReplicaAddress node) {
         return coordination().admin().within(DEADLINE).decommission(node);
+    }
+
+    /** Returns what this node has last learned from its arbiter, if it has one. */
+    public Optional<ArbiterWatch.Status> arbiter() {
+        return ArbiterWatch.get(system).status();
     }
 
     /** Returns which voters are gone and what repairs that; empty while a majority answers. */

@@ -31,6 +31,23 @@ record Headline(String state, String text, List<String> advice) {
 
     /** @param group the answer to {@code GET /raft}; null if the node takes no part in consensus */
     static Headline of(MembershipView view, @Nullable JsonNode group) {
+        Headline usual = ofCluster(view, group);
+        String problem = group == null ? "" : group.path("arbiter").path("problem").asText();
+        String loss = group == null ? "" : group.path("arbiter").path("loss").asText();
+        List<String> advice = new ArrayList<>(usual.advice());
+        if (!loss.isEmpty()) {
+            advice.add("Acknowledged writes may be lost: this cluster continues from " + loss + ".");
+        }
+        if (problem.isEmpty()) {
+            return new Headline(usual.state(), usual.text(), advice);
+        }
+        advice.add(0, "Mend the arbiter: " + problem + ".");
+        return usual.state().equals(OK)
+                ? new Headline(WARN, "The arbiter does not work.", advice)
+                : new Headline(usual.state(), usual.text(), advice);
+    }
+
+    private static Headline ofCluster(MembershipView view, @Nullable JsonNode group) {
         if (view.members().isEmpty()) {
             return new Headline(
                     BAD, "This node has not joined the cluster yet.", List.of("Its log says what it waits for."));

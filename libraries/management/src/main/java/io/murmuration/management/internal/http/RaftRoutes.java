@@ -248,6 +248,13 @@ final class RaftRoutes {
     ObjectNode status(ClusterStore store) throws InterruptedException {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("asked", node.view().self()).put("waiting", store.waiting());
+        store.arbiter()
+                .ifPresent(arbiter -> json.putObject("arbiter")
+                        .put("place", arbiter.place())
+                        .put("generation", arbiter.generation())
+                        .put("lease_ms", arbiter.leaseMillis())
+                        .put("problem", arbiter.problem())
+                        .put("loss", arbiter.loss()));
         node.zookeeper()
                 .ifPresent(port -> json.putObject("zookeeper")
                         .put("serving", port.serves())

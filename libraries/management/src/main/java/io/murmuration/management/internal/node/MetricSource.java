@@ -3,6 +3,7 @@ package io.murmuration.management.internal.node;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.internal.node.StartingPorts;
@@ -103,6 +104,7 @@ public final class MetricSource {
                 metrics.addAll(NodeMetrics.ofRateLimits(known.rateLimitStats()));
                 metrics.addAll(EntityMetrics.of(known.entityStats()));
             });
+            ArbiterWatch.get(system).status().ifPresent(arbiter -> metrics.addAll(NodeMetrics.of(arbiter)));
             zookeeper().ifPresent(port -> metrics.addAll(NodeMetrics.of(port)));
             consul().ifPresent(port -> metrics.addAll(NodeMetrics.of(port)));
             keys.ifPresent(known -> metrics.addAll(NodeMetrics.of(known)));

@@ -3,6 +3,7 @@ package io.murmuration.management.internal.node;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.LockStats;
 import io.murmuration.consensus.RateLimiter;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.management.internal.http.Metric;
@@ -176,6 +177,22 @@ final class NodeMetrics {
                 "murmuration_backup_interval_seconds",
                 "Time between two backups on schedule; 0 if there are none",
                 backups.every());
+    }
+
+    static List<Metric> of(ArbiterWatch.Status arbiter) {
+        return List.of(
+                Metric.gauge(
+                        "murmuration_arbiter_works",
+                        "1 if this node reaches the arbiter and finds the record of its cluster",
+                        arbiter.problem().isEmpty() ? 1 : 0),
+                Metric.gauge(
+                        "murmuration_arbiter_generation",
+                        "Clusters that have been claimed in the record so far",
+                        arbiter.generation()),
+                Metric.gauge(
+                        "murmuration_arbiter_writes_may_be_lost",
+                        "1 if this cluster continues from a state that may lack acknowledged writes",
+                        arbiter.loss().isEmpty() ? 0 : 1));
     }
 
     /** Returns the metrics of a node with keys. */

@@ -89,6 +89,21 @@ class HeadlineTest {
     }
 
     @Test
+    void anArbiterThatFailsIsAWarningAndAPossibleLossIsTold() throws JsonProcessingException {
+        MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
+        ObjectNode group = (ObjectNode) group("yyy", "alpha");
+        group.putObject("arbiter").put("problem", "it is away").put("loss", "a backup");
+
+        assertThat(Headline.of(view, group))
+                .isEqualTo(new Headline(
+                        "warn",
+                        "The arbiter does not work.",
+                        List.of(
+                                "Mend the arbiter: it is away.",
+                                "Acknowledged writes may be lost: this cluster continues from a backup.")));
+    }
+
+    @Test
     void aWaitForFormerHoldersIsAWarning() throws JsonProcessingException {
         MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
         ObjectNode group = (ObjectNode) group("yyy", "alpha");

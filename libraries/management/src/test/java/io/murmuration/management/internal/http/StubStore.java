@@ -20,6 +20,7 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.services.Services;
 import java.time.Duration;
@@ -230,6 +231,11 @@ final class StubStore extends ClusterStore {
     @Override
     public CompletionStage<Void> pauseAutopilot(String why) {
         return done("pause " + why);
+    }
+
+    @Override
+    public Optional<ArbiterWatch.Status> arbiter() {
+        return Optional.empty();
     }
 
     @Override
