@@ -150,12 +150,7 @@ public final class Coordination implements Extension {
         // A stopping node waits for listeners, not for their leaders: a listener may stop it.
         topics = new NodeTopics(code, (election, task) -> lead(election, "", LeaderSteps.of(task), true));
         permits = new PermitCounts();
-        locks = new RecipeClient(
-                store,
-                settings.locks(),
-                new SharedSession(this::openSession, settings.locks().sessionTtl()),
-                this::nodeName,
-                code);
+        locks = recipeClient();
         manager = system.systemActorOf(ManagerActor.create(this), "murmuration-manager", OwnDispatcher.callbackProps());
         workers = new Workers(
                 system,
@@ -181,15 +176,15 @@ public final class Coordination implements Extension {
         this.caller = caller;
         node = whole.node;
         store = groupClient(STORE);
-        locks = new RecipeClient(
-                store,
-                settings.locks(),
-                new SharedSession(this::openSession, settings.locks().sessionTtl()),
-                this::nodeName,
-                code);
+        locks = recipeClient();
         name = whole.name;
         manager = whole.manager;
         workers = whole.workers;
+    }
+
+    private RecipeClient recipeClient() {
+        var shared = new SharedSession(this::openSession, settings.locks().sessionTtl());
+        return new RecipeClient(store, settings.locks(), shared, this::nodeName, code);
     }
 
     /**

@@ -113,7 +113,8 @@ class StoreQuietTest {
         FormerLeases.await(
                 store, at(), Arrays.stream(all).filter(sessions::isLease).toArray(), this::ttlNanos);
         RevisionContinuation continuation = new RevisionContinuation(Stores.NOON, complete, quiet);
-        Chunks content = store.beginAnew(at(), all, this::ttlNanos, continuation).content();
+        Chunks content =
+                store.beginAnew(at(), all, this::ttlNanos, continuation).content();
         sessions.end(all);
         restore(content);
     }
@@ -301,7 +302,8 @@ class StoreQuietTest {
         for (long none : new long[] {0, session(7_000), lease(HOUR)}) {
             assertThat(puts(none)).map(this::relianceOf).containsOnly(QuietTimes.NONE);
         }
-        for (byte[] whole : List.of(put("key", lease), attach(lease), puts(lease).get(3))) {
+        for (byte[] whole :
+                List.of(put("key", lease), attach(lease), puts(lease).get(3))) {
             for (int length = 0; length < whole.length; length++) {
                 assertThat(relianceOf(Arrays.copyOf(whole, length))).isEqualTo(QuietTimes.NONE);
             }

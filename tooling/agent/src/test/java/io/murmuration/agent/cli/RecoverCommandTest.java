@@ -19,9 +19,11 @@ import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.issue.Authority;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -136,7 +138,12 @@ class RecoverCommandTest {
                         .text())
                 .containsPattern(WAITS));
         NodeClient leader = new NodeClient(URI.create(running.get("gamma").run().http()), LiveKeys.readOnce(admin));
-        eventually(() -> assertThat(leader.get("/metrics")).containsPattern("quiet_seconds\\{kind=\"locks\"} 3..."));
+        eventually(() -> {
+            try (InputStream metrics = leader.stream("/metrics")) {
+                assertThat(new String(metrics.readAllBytes(), StandardCharsets.UTF_8))
+                        .containsPattern("murmuration_quiet_seconds.*kind=.locks.*} 3[0-9]{3}");
+            }
+        });
         assertThat(ask(ann, "raft", "end-quiet").text()).contains("ann may not");
 
         assertThat(ask(userKeys("olga"), "raft", "end-quiet").text()).containsPattern("has ended 3... s early");

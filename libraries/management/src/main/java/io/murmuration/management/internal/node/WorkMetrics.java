@@ -89,7 +89,9 @@ final class WorkMetrics {
             return leads
                     ? queues(kv)
                             .thenCombine(JobMetrics.read(kv, OF_THIS_NODE), WorkMetrics::concat)
-                            .thenCombine(stored.read(kv, coordination.admin().within(DEADLINE), OF_THIS_NODE), WorkMetrics::concat)
+                            .thenCombine(
+                                    stored.read(kv, coordination.admin().within(DEADLINE), OF_THIS_NODE),
+                                    WorkMetrics::concat)
                     : CompletableFuture.completedStage(NONE);
         });
     }
