@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.arbiter;
 
 import akka.actor.typed.ActorSystem;
+import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,7 +57,8 @@ public final class Arbiters {
         if (sql || url.startsWith("s3://")) {
             throw new IllegalArgumentException("the arbiter " + shown(url) + " needs a module that is missing:"
                     + " add the dependency io.murmuration:"
-                    + (sql ? "murmuration-arbiter-jdbc" : "murmuration-arbiter-s3"));
+                    + (sql ? "murmuration-arbiter-jdbc" : "murmuration-arbiter-s3")
+                    + (Variant.NAME.equals("pekko") ? "-pekko" : ""));
         }
         throw new IllegalArgumentException("'" + shown(url) + "' names no arbiter: give the path of a folder,"
                 + " a URL that begins with jdbc: or s3://, or the word " + DATA_SOURCE);
@@ -75,7 +77,7 @@ public final class Arbiters {
             return url;
         }
         Matcher scheme = SCHEME.matcher(url);
-        if (!scheme.find()) {
+        if (!scheme.find() || !url.substring(0, scheme.start()).matches("[\\s\"']*")) {
             return "...";
         }
         String rest = url.substring(scheme.end());
@@ -96,6 +98,15 @@ public final class Arbiters {
      * @throws IgnoresConditions if the arbiter does a swap that it must refuse
      */
     public static void test(Arbiter arbiter, String probeRecord) throws IOException {
+        try {
+            testOnce(arbiter, probeRecord);
+        } catch (IgnoresConditions perhaps) {
+            // A folder that is mounted between two swaps looks the same, but only once.
+            testOnce(arbiter, probeRecord);
+        }
+    }
+
+    private static void testOnce(Arbiter arbiter, String probeRecord) throws IOException {
         String outdated = outdate(arbiter, probeRecord);
         if (arbiter.swap(probeRecord, outdated, nonce()).isPresent()) {
             throw new IgnoresConditions(arbiter, "it has replaced a record of another version");

@@ -17,7 +17,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -55,17 +54,10 @@ public final class FolderArbiter implements Arbiter {
     private static final String TEXT = "text.";
     private static final Pattern VERSION = Pattern.compile("[0-9]{1,18}-[0-9a-f-]{36}");
     private static final Pattern UNFINISHED = Pattern.compile("[^.]*\\.[0-9a-f-]{36}(\\.tmp|@new)");
-    private static final int FAMILY_LETTERS = 200;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int READ_ATTEMPTS = 100;
 
-    /** What has not changed for this long has no writer. */
-    private static final Duration ABANDONED = Duration.ofHours(1);
-
-    /** Younger temporary files that are kept: fewer nodes than this write backups at once. */
-    private static final int TEMPORARY_KEPT = 4;
-
-    /** Younger prepared records that are kept. They are small, and all nodes may test at once. */
+    /** Young prepared records that are kept. They are small, and all nodes may test at once. */
     private static final int PREPARED_KEPT = 256;
 
     private final Path folder;
@@ -217,10 +209,9 @@ public final class FolderArbiter implements Arbiter {
         Path temporary = unfinished(Arbiters.checkName(file), TEMPORARY);
         try {
             PrivateFiles.createFolder(folder);
-            deleteLeftovers(file, TEMPORARY, TEMPORARY_KEPT);
-            PrivateFiles.create(temporary);
-            try (OutputStream out =
-                    new BufferedOutputStream(Files.newOutputStream(temporary, StandardOpenOption.WRITE), BUFFER_BYTES)) {
+            deleteLeftovers(file, TEMPORARY, Leftover.FILES_KEPT);
+            try (OutputStream out = new BufferedOutputStream(
+                    Files.newOutputStream(temporary, StandardOpenOption.CREATE_NEW), BUFFER_BYTES)) {
                 content.writeTo(out);
             }
             force(temporary);
@@ -236,7 +227,8 @@ public final class FolderArbiter implements Arbiter {
     @Override
     public InputStream get(String file) throws IOException {
         try {
-            return new BufferedInputStream(Files.newInputStream(folder.resolve(Arbiters.checkName(file))), BUFFER_BYTES);
+            return new BufferedInputStream(
+                    Files.newInputStream(folder.resolve(Arbiters.checkName(file))), BUFFER_BYTES);
         } catch (NoSuchFileException missing) {
             throw missing;
         } catch (IOException e) {
@@ -284,35 +276,22 @@ public final class FolderArbiter implements Arbiter {
     }
 
     private Path unfinished(String name, String kind) {
-        return folder.resolve(familyOf(name) + UUID.randomUUID() + kind);
+        return folder.resolve(Leftover.familyOf(name) + "." + UUID.randomUUID() + kind);
     }
 
-    private static String familyOf(String name) {
-        return name.substring(0, Math.min((name + ".").indexOf('.'), FAMILY_LETTERS)) + ".";
-    }
-
-    private record Leftover(Path path, long changedMillis) {}
-
-    /** Deletes what crashed writers left. Those that still write have the newest files. */
     private void deleteLeftovers(String name, String kind, int kept) throws IOException {
-        List<Leftover> left = new ArrayList<>();
+        List<Leftover<Path>> all = new ArrayList<>();
         for (String each : namesIn(folder)) {
-            if (each.startsWith(familyOf(name))
-                    && each.endsWith(kind)
-                    && UNFINISHED.matcher(each).matches()) {
+            if (each.endsWith(kind) && UNFINISHED.matcher(each).matches()) {
                 Path path = folder.resolve(each);
-                left.add(new Leftover(path, path.toFile().lastModified()));
+                all.add(new Leftover<>(path, each, path.toFile().lastModified()));
             }
         }
-        left.sort(Comparator.comparingLong(Leftover::changedMillis).reversed());
-        long abandoned = System.currentTimeMillis() - ABANDONED.toMillis();
-        for (int place = 0; place < left.size(); place++) {
-            if (place >= kept || left.get(place).changedMillis() < abandoned) {
-                // After this rename, a stalled writer cannot put a half deleted record in place.
-                Path taken = unfinished(name, kind);
-                if (left.get(place).path().toFile().renameTo(taken.toFile())) {
-                    discard(taken);
-                }
+        for (Path abandoned : Leftover.abandoned(all, name, kept)) {
+            // After this rename, a stalled writer cannot put a half deleted record in place.
+            Path taken = unfinished(name, kind);
+            if (abandoned.toFile().renameTo(taken.toFile())) {
+                discard(taken);
             }
         }
     }

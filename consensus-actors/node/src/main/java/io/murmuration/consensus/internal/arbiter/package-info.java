@@ -1,4 +1,4 @@
-/** The places that hold the record of a transient cluster and its backups, and the calls to them. */
+/** The places that hold the record and the backups of a transient cluster, and calls to them. */
 @NullMarked
 package io.murmuration.consensus.internal.arbiter;
 
