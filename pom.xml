@@ -47,6 +47,8 @@
     <module>libraries/spring-boot-starter</module>
     <module>libraries/spring-cloud</module>
     <module>libraries/bucket4j</module>
+    <module>libraries/arbiter-jdbc</module>
+    <module>libraries/arbiter-s3</module>
     <module>ports/etcd</module>
     <module>ports/zookeeper</module>
     <module>ports/consul</module>
@@ -89,6 +91,8 @@
     <vertx.version>5.2.3</vertx.version>
     <netty.version>4.2.20.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.4.8</jline.version>
     <junit.version>6.1.3</junit.version>
@@ -157,6 +161,8 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-cloud</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>
@@ -208,6 +214,11 @@
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version>
+        <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>${mariadb.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
@@ -259,6 +270,7 @@
               <sourceFileInclude>io/murmuration/fencing/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/micrometer/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/bucket4j/*.java</sourceFileInclude>
+              <sourceFileInclude>io/murmuration/arbiter/jdbc/ArbiterDataSource.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/etcd/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/zookeeper/*.java</sourceFileInclude>
               <sourceFileInclude>io/murmuration/consul/*.java</sourceFileInclude>

@@ -45,6 +45,7 @@
     <dependency><groupId>net.javacrumbs.shedlock</groupId><artifactId>shedlock-core</artifactId><version>7.10.0</version><optional>true</optional></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-micrometer</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId><optional>true</optional></dependency>
     <dependency>
       <groupId>org.apache.curator</groupId><artifactId>curator-framework</artifactId><version>5.9.0</version><scope>test</scope>
       <exclusions>

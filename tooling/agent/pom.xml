@@ -26,6 +26,11 @@
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sites</artifactId></dependency>
     <!-- In lib/etcd, and not in the manifest: the launcher adds these jars for `node` with the option etcd only. -->
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><scope>provided</scope></dependency>
+    <!-- In lib/arbiter, and not in the manifest: ShippedArbiters loads these jars for a URL that needs them. -->
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-s3</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>provided</scope></dependency>
     <!-- For `mvnw test`, which takes the classes of that module, and not its jar with these inside. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
@@ -76,7 +81,27 @@
             <id>etcd</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>provided</includeScope>
+              <includeArtifactIds>murmuration-etcd,murmuration-etcd-pekko</includeArtifactIds>
               <outputDirectory>${project.build.directory}/app/lib/etcd</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>arbiter</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <excludeArtifactIds>murmuration-etcd,murmuration-etcd-pekko</excludeArtifactIds>
+              <excludeGroupIds>software.amazon</excludeGroupIds>
+              <outputDirectory>${project.build.directory}/app/lib/arbiter</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- These jars have names such as auth and utils. -->
+          <execution>
+            <id>aws</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <includeGroupIds>software.amazon</includeGroupIds>
+              <prependGroupId>true</prependGroupId>
+              <outputDirectory>${project.build.directory}/app/lib/arbiter</outputDirectory>
             </configuration>
           </execution>
         </executions>

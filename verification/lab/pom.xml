@@ -34,6 +34,11 @@
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-sample-app</artifactId></dependency>
     <!-- In lib/etcd, and not in the manifest: the launcher adds these jars for `node` with the option etcd only. -->
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><scope>provided</scope></dependency>
+    <!-- In lib/arbiter, and not in the manifest: ShippedArbiters loads these jars for a URL that needs them. -->
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-s3</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>provided</scope></dependency>
     <!-- For `mvnw test`, which takes the classes of that module, and not its jar with these inside. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId><scope>test</scope></dependency>
@@ -54,10 +59,8 @@
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-fencing</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-micrometer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.5.252</version><scope>test</scope></dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><scope>test</scope>
-      <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
-    </dependency>
+    <!-- A pool for the arbiter, in the version that the journal below brings. -->
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>4.0.3</version><scope>test</scope></dependency>
     <!-- Event-sourced entities. The journal names an older Akka. -->
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-typed_2.13</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-query_2.13</artifactId><version>${akka.version}</version><scope>test</scope></dependency>
@@ -110,7 +113,27 @@
             <id>etcd</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>provided</includeScope>
+              <includeArtifactIds>murmuration-etcd,murmuration-etcd-pekko</includeArtifactIds>
               <outputDirectory>${project.build.directory}/app/lib/etcd</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>arbiter</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <excludeArtifactIds>murmuration-etcd,murmuration-etcd-pekko</excludeArtifactIds>
+              <excludeGroupIds>software.amazon</excludeGroupIds>
+              <outputDirectory>${project.build.directory}/app/lib/arbiter</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- These jars have names such as auth and utils. -->
+          <execution>
+            <id>aws</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <includeGroupIds>software.amazon</includeGroupIds>
+              <prependGroupId>true</prependGroupId>
+              <outputDirectory>${project.build.directory}/app/lib/arbiter</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -27,6 +27,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -66,7 +67,14 @@ public class MurmurationAutoConfiguration {
     }
 
     // A child context leaves the node to its parent, if that has these beans.
+    @Bean(name = DataSourceHandover.BEAN)
+    @ConditionalOnMissingBean
+    DataSourceHandover murmurationDataSourceHandover(ActorSystem<?> system, ConfigurableListableBeanFactory beans) {
+        return new DataSourceHandover(system, beans);
+    }
+
     @Bean
+    @DependsOn(DataSourceHandover.BEAN)
     @ConditionalOnMissingBean
     NodeLifecycle murmurationNodeLifecycle(ActorSystem<?> system, Environment environment) {
         return new NodeLifecycle(system, SpringSettings.own(environment, SpringSettings.AWAIT_CLUSTER, "0s"));
@@ -115,6 +123,7 @@ public class MurmurationAutoConfiguration {
 
     /** Returns what the nodes agree on. */
     @Bean
+    @DependsOn(DataSourceHandover.BEAN)
     @ConditionalOnMissingBean
     Coordination murmurationCoordination(NodeLifecycle lifecycle) {
         return lifecycle.node().coordination();

@@ -55,6 +55,7 @@ class NoticeTest {
             List<String> libraries = files.filter(Files::isRegularFile)
                     .map(NoticeTest::withoutVersion)
                     .filter(name -> !name.startsWith("murmuration-"))
+                    .map(name -> name.replace("awssdk.", "awssdk-"))
                     .toList();
 
             assertListed("The archive, the Debian package and the image contain", libraries, "-");

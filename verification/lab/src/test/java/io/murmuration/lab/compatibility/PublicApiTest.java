@@ -30,6 +30,7 @@ class PublicApiTest {
             "io.murmuration.fencing",
             "io.murmuration.micrometer",
             "io.murmuration.bucket4j",
+            "io.murmuration.arbiter.jdbc",
             "io.murmuration.etcd",
             "io.murmuration.zookeeper",
             "io.murmuration.consul",

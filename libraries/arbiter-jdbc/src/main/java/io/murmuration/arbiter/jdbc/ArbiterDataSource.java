@@ -1,0 +1,46 @@
+package io.murmuration.arbiter.jdbc;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a node the database that {@code murmuration.consensus.arbiter.url = datasource} means. */
+public final class ArbiterDataSource {
+
+    private static final class Given implements Extension {
+        private volatile @Nullable DataSource source;
+    }
+
+    private static final ExtensionId<Given> ID = new ExtensionId<>() {
+        @Override
+        public Given createExtension(ActorSystem<?> system) {
+            return new Given();
+        }
+    };
+
+    private ArbiterDataSource() {}
+
+    /**
+     * Sets the data source of a node, before or after its start. Until then, the node behaves as
+     * if the database were away. Any thread may call this.
+     *
+     * <p>The node keeps one connection for itself, and borrows another for each backup. It uses
+     * them on its own threads, outside the application's transactions. Close the data source only
+     * after the node has stopped.
+     */
+    public static void set(ActorSystem<?> system, DataSource source) {
+        ID.apply(system).source = source;
+    }
+
+    static Connection connect(ActorSystem<?> system) throws SQLException {
+        DataSource source = ID.apply(system).source;
+        if (source == null) {
+            throw new SQLException("the application has not called ArbiterDataSource.set yet");
+        }
+        return source.getConnection();
+    }
+}

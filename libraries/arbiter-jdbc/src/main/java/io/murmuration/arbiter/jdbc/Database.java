@@ -1,0 +1,211 @@
+package io.murmuration.arbiter.jdbc;
+
+import io.murmuration.consensus.internal.arbiter.Arbiters;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs statements, each as a transaction of its own, and creates the tables that they miss. */
+final class Database {
+
+    @FunctionalInterface
+    interface Source {
+        Connection connect() throws SQLException;
+    }
+
+    @FunctionalInterface
+    interface Row<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    @FunctionalInterface
+    private interface Work<T> {
+        T with(Connection connection) throws SQLException;
+    }
+
+    /** How long the database may be silent about a record. */
+    static final int RECORD_SECONDS = 10;
+
+    /** How long it may be silent about a file. It deletes all rows of one in one statement. */
+    static final int FILE_SECONDS = 120;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+    private static final int ATTEMPTS = 5;
+    private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
+    private static final List<String> CREATED_BY_ANOTHER = List.of("23505", "42P07", "42710", "42S01");
+    private static final List<String> ROLLED_BACK = List.of("40001", "40P01");
+
+    private final String shown;
+    private final Secrets secrets;
+    private final Source source;
+
+    Database(String url, Source source) {
+        this.shown = Arbiters.shown(url);
+        this.secrets = new Secrets(url);
+        this.source = source;
+    }
+
+    /** Returns a session that connects when it is used. */
+    Session session(int seconds) {
+        return new Session(seconds);
+    }
+
+    @Override
+    public String toString() {
+        return shown;
+    }
+
+    /** The cause stays out, because it may show a password. */
+    IOException failure(String reason) {
+        return new IOException("the arbiter " + shown + " cannot be used (" + reason
+                + "): check that the database runs, and that this user may create and change the tables murmuration_*");
+    }
+
+    private static String stateOf(Exception e) {
+        return e instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+    }
+
+    /** One connection, which is replaced after a failure. One thread uses it at a time. */
+    final class Session implements AutoCloseable {
+
+        private final int seconds;
+        private @Nullable Connection open;
+        private boolean formerAutoCommit;
+        private int formerTimeoutMillis;
+
+        private Session(int seconds) {
+            this.seconds = seconds;
+        }
+
+        <T> List<T> query(String sql, Row<T> row, Object... values) throws IOException {
+            return run(connection -> {
+                try (PreparedStatement statement = connection.prepareStatement(sql);
+                        ResultSet rows = fill(statement, values).executeQuery()) {
+                    List<T> all = new ArrayList<>();
+                    while (rows.next()) {
+                        all.add(row.read(rows));
+                    }
+                    return all;
+                }
+            });
+        }
+
+        /** Returns whether a row has changed. The statement may run twice. */
+        boolean update(String sql, Object... values) throws IOException {
+            return run(connection -> execute(connection, sql, values));
+        }
+
+        /** Returns false if a row has this key, which may be that of a first attempt. */
+        boolean insert(String intoAndValues, Object... values) throws IOException {
+            return run(connection -> {
+                try {
+                    return execute(connection, Dialect.of(connection).insert(intoAndValues), values);
+                } catch (SQLException e) {
+                    if (stateOf(e).equals("23505")) {
+                        return false;
+                    }
+                    throw e;
+                }
+            });
+        }
+
+        private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                return fill(statement, values).executeUpdate() > 0;
+            }
+        }
+
+        private PreparedStatement fill(PreparedStatement statement, Object[] values) throws SQLException {
+            // The server ends a wait for a lock before the connection is given up.
+            statement.setQueryTimeout(seconds - 1);
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            return statement;
+        }
+
+        private <T> T run(Work<T> work) throws IOException {
+            boolean create = false;
+            for (int attempt = 1; ; attempt++) {
+                boolean wasIdle = attempt == 1 && open != null;
+                try {
+                    Connection connection = open == null ? connect() : open;
+                    if (create) {
+                        createTables(connection);
+                    }
+                    return work.with(connection);
+                } catch (SQLException | RuntimeException e) {
+                    create = NO_TABLE.contains(stateOf(e));
+                    if (attempt < ATTEMPTS && (create || ROLLED_BACK.contains(stateOf(e)))) {
+                        continue;
+                    }
+                    close();
+                    if (!wasIdle || !isLost(e)) {
+                        throw failure(secrets.text(e));
+                    }
+                }
+            }
+        }
+
+        /** Returns whether the server or a proxy has closed the connection. */
+        private static boolean isLost(Exception e) {
+            return (stateOf(e).startsWith("08") || stateOf(e).startsWith("57P"))
+                    && !(e.getCause() instanceof SocketTimeoutException);
+        }
+
+        private Connection connect() throws SQLException {
+            Connection connection = source.connect();
+            open = connection;
+            formerTimeoutMillis = -1;
+            formerAutoCommit = connection.getAutoCommit();
+            try {
+                formerTimeoutMillis = connection.getNetworkTimeout();
+                connection.setNetworkTimeout(Runnable::run, seconds * 1000);
+            } catch (SQLFeatureNotSupportedException embedded) {
+                formerTimeoutMillis = -1;
+            }
+            connection.setAutoCommit(true);
+            return connection;
+        }
+
+        private static void createTables(Connection connection) throws SQLException {
+            for (String table : Dialect.of(connection).tables()) {
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute(table);
+                } catch (SQLException e) {
+                    if (!CREATED_BY_ANOTHER.contains(stateOf(e))) {
+                        throw e;
+                    }
+                }
+            }
+        }
+
+        /** Gives the connection back as it came, since not every pool resets it. */
+        @Override
+        public void close() {
+            Connection connection = open;
+            open = null;
+            if (connection == null) {
+                return;
+            }
+            try (connection) {
+                connection.setAutoCommit(formerAutoCommit);
+                if (formerTimeoutMillis >= 0) {
+                    connection.setNetworkTimeout(Runnable::run, formerTimeoutMillis);
+                }
+            } catch (SQLException | RuntimeException broken) {
+                LOG.debug("a connection to the arbiter was broken: reason={}", secrets.text(broken));
+            }
+        }
+    }
+}

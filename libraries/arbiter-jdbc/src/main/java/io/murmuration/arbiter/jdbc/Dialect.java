@@ -1,0 +1,47 @@
+package io.murmuration.arbiter.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+
+/** What databases write differently. */
+enum Dialect {
+    POSTGRESQL,
+    MARIADB,
+    OTHER;
+
+    static Dialect of(Connection connection) throws SQLException {
+        return switch (connection.getMetaData().getDatabaseProductName()) {
+            case "PostgreSQL" -> POSTGRESQL;
+            case "MariaDB", "MySQL" -> MARIADB;
+            default -> OTHER;
+        };
+    }
+
+    /** Returns a statement for which a key in use is no error, which servers and drivers log. */
+    String insert(String intoAndValues) {
+        return switch (this) {
+            case POSTGRESQL -> "INSERT " + intoAndValues + " ON CONFLICT DO NOTHING";
+            case MARIADB -> "INSERT IGNORE " + intoAndValues;
+            case OTHER -> "INSERT " + intoAndValues;
+        };
+    }
+
+    List<String> tables() {
+        String bytes = switch (this) {
+            case POSTGRESQL -> "BYTEA";
+            case MARIADB -> "MEDIUMBLOB";
+            case OTHER -> "BLOB";
+        };
+        // MariaDB ignores the case of names unless it is told otherwise.
+        String options = this == MARIADB ? " ENGINE=InnoDB CHARACTER SET ascii COLLATE ascii_bin" : "";
+        return List.of(
+                "CREATE TABLE IF NOT EXISTS murmuration_records (name VARCHAR(240) NOT NULL PRIMARY KEY,"
+                        + " version VARCHAR(36) NOT NULL, content " + bytes + " NOT NULL)" + options,
+                "CREATE TABLE IF NOT EXISTS murmuration_files (id VARCHAR(36) NOT NULL PRIMARY KEY,"
+                        + " name VARCHAR(240) NOT NULL, chunks INT, changed BIGINT NOT NULL)" + options,
+                "CREATE TABLE IF NOT EXISTS murmuration_chunks (id VARCHAR(36) NOT NULL, place INT NOT NULL,"
+                        + " content " + bytes + " NOT NULL, PRIMARY KEY (id, place),"
+                        + " FOREIGN KEY (id) REFERENCES murmuration_files (id) ON DELETE CASCADE)" + options);
+    }
+}

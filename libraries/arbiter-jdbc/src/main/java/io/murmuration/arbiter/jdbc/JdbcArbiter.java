@@ -1,0 +1,259 @@
+package io.murmuration.arbiter.jdbc;
+
+import io.murmuration.arbiter.jdbc.Database.Session;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.arbiter.Leftover;
+import io.murmuration.consensus.internal.arbiter.Parts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An arbiter in three tables. A record is a row. A file is a row and rows of chunks, and is whole
+ * once its row has their number. No transaction outlasts a statement, so a node that stalls holds
+ * no lock.
+ *
+ * <p>Records have a connection that stays open, so that a busy pool delays no renewal.
+ */
+final class JdbcArbiter implements Arbiter {
+
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    private final Database database;
+    private final Session records;
+    private final ReentrantLock turn = new ReentrantLock(true);
+    private volatile boolean closed;
+
+    JdbcArbiter(Database database) {
+        this.database = database;
+        this.records = database.session(Database.RECORD_SECONDS);
+    }
+
+    @Override
+    public Optional<Stored> read(String record) throws IOException {
+        Arbiters.checkName(record);
+        awaitTurn();
+        try {
+            String sql = "SELECT version, content FROM murmuration_records WHERE name = ?";
+            return records.query(sql, row -> new Stored(row.getString(1), row.getBytes(2)), record).stream()
+                    .findFirst();
+        } finally {
+            endTurn();
+        }
+    }
+
+    @Override
+    public Optional<String> swap(String record, @Nullable String expected, byte[] bytes) throws IOException {
+        Arbiters.checkRecord(record, bytes);
+        String version = UUID.randomUUID().toString();
+        awaitTurn();
+        try {
+            boolean done = expected == null
+                    ? records.insert(
+                            "INTO murmuration_records (name, version, content) VALUES (?, ?, ?)",
+                            record,
+                            version,
+                            bytes)
+                    : records.update(
+                            "UPDATE murmuration_records SET version = ?, content = ? WHERE name = ? AND version = ?",
+                            version,
+                            bytes,
+                            record,
+                            expected);
+            return done ? Optional.of(version) : Optional.empty();
+        } finally {
+            endTurn();
+        }
+    }
+
+    private void awaitTurn() throws IOException {
+        try {
+            if (!turn.tryLock(Database.RECORD_SECONDS, TimeUnit.SECONDS)) {
+                throw database.failure("an earlier call still waits for its answer");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the arbiter " + database);
+        }
+    }
+
+    private void endTurn() {
+        turn.unlock();
+        if (closed) {
+            close();
+        }
+    }
+
+    /** A call that is under way closes the connection when it ends. */
+    @Override
+    public void close() {
+        closed = true;
+        if (turn.tryLock()) {
+            try {
+                records.close();
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
+    @Override
+    public void put(String file, Content content) throws IOException {
+        Arbiters.checkName(file);
+        String id = UUID.randomUUID().toString();
+        try (Session session = database.session(Database.FILE_SECONDS)) {
+            deleteLeftovers(session, file);
+            session.insert(
+                    "INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)",
+                    id,
+                    file,
+                    System.currentTimeMillis());
+            try {
+                int chunks = Parts.split(content, CHUNK_BYTES, (place, bytes, length, last) -> {
+                    session.insert(
+                            "INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)",
+                            id,
+                            place,
+                            Arrays.copyOf(bytes, length));
+                    session.update(
+                            "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id);
+                });
+                if (!session.update("UPDATE murmuration_files SET chunks = ? WHERE id = ?", chunks, id)) {
+                    throw new IOException(locate(file) + " was deleted before it was whole: write it again");
+                }
+            } catch (IOException | RuntimeException e) {
+                try {
+                    deleteUnfinished(session, id);
+                } catch (IOException stays) {
+                    e.addSuppressed(stays);
+                }
+                throw e;
+            }
+        }
+    }
+
+    private static void deleteLeftovers(Session session, String file) throws IOException {
+        List<Leftover<String>> unfinished = session.query(
+                "SELECT id, name, changed FROM murmuration_files WHERE chunks IS NULL",
+                row -> new Leftover<>(row.getString(1), row.getString(2), row.getLong(3)));
+        for (String id : Leftover.abandoned(unfinished, file, Leftover.FILES_KEPT)) {
+            deleteUnfinished(session, id);
+        }
+    }
+
+    private static void deleteUnfinished(Session session, String id) throws IOException {
+        session.update("DELETE FROM murmuration_files WHERE id = ? AND chunks IS NULL", id);
+    }
+
+    private record Whole(String id, int chunks) {}
+
+    @Override
+    public InputStream get(String file) throws IOException {
+        Arbiters.checkName(file);
+        List<Whole> found;
+        try (Session session = database.session(Database.FILE_SECONDS)) {
+            found = session.query(
+                    "SELECT id, chunks FROM murmuration_files WHERE name = ? AND chunks IS NOT NULL"
+                            + " ORDER BY changed DESC",
+                    row -> new Whole(row.getString(1), row.getInt(2)),
+                    file);
+        }
+        if (found.isEmpty()) {
+            throw new NoSuchFileException(locate(file));
+        }
+        return new Download(file, found.get(0));
+    }
+
+    private final class Download extends InputStream {
+
+        private final Session session = database.session(Database.FILE_SECONDS);
+        private final String file;
+        private final Whole whole;
+        private byte[] chunk = new byte[0];
+        private int position;
+        private int next;
+
+        Download(String file, Whole whole) {
+            this.file = file;
+            this.whole = whole;
+        }
+
+        private boolean hasMore() throws IOException {
+            while (position == chunk.length && next < whole.chunks()) {
+                List<byte[]> found = session.query(
+                        "SELECT content FROM murmuration_chunks WHERE id = ? AND place = ?",
+                        row -> row.getBytes(1),
+                        whole.id(),
+                        next);
+                if (found.isEmpty()) {
+                    throw new IOException(locate(file) + " was deleted while it was read: use a newer backup");
+                }
+                chunk = found.get(0);
+                position = 0;
+                next++;
+            }
+            return position < chunk.length;
+        }
+
+        @Override
+        public int read() throws IOException {
+            return hasMore() ? chunk[position++] & 0xff : -1;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            Objects.checkFromIndexSize(offset, length, into.length);
+            if (length > 0 && !hasMore()) {
+                return -1;
+            }
+            int taken = Math.min(length, chunk.length - position);
+            System.arraycopy(chunk, position, into, offset, taken);
+            position += taken;
+            return taken;
+        }
+
+        @Override
+        public void close() {
+            session.close();
+        }
+    }
+
+    @Override
+    public void delete(String file) throws IOException {
+        Arbiters.checkName(file);
+        try (Session session = database.session(Database.FILE_SECONDS)) {
+            session.update("DELETE FROM murmuration_files WHERE name = ? AND chunks IS NOT NULL", file);
+        }
+    }
+
+    @Override
+    public List<String> list(String prefix) throws IOException {
+        try (Session session = database.session(Database.FILE_SECONDS)) {
+            String sql = "SELECT DISTINCT name FROM murmuration_files WHERE chunks IS NOT NULL";
+            return session.query(sql, row -> row.getString(1)).stream()
+                    .filter(name -> name.startsWith(prefix))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    public String locate(String file) {
+        return file + " in " + database;
+    }
+
+    @Override
+    public String toString() {
+        return database.toString();
+    }
+}

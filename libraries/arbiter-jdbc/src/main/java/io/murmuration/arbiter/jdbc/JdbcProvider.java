@@ -1,0 +1,74 @@
+package io.murmuration.arbiter.jdbc;
+
+import akka.actor.typed.ActorSystem;
+import akka.annotation.InternalApi;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.ArbiterProvider;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.Properties;
+import java.util.ServiceLoader;
+import java.util.regex.Pattern;
+
+/** Opens the arbiter of a JDBC URL, or of the application's data source. */
+@InternalApi
+public final class JdbcProvider implements ArbiterProvider {
+
+    private static final String POSTGRESQL = "jdbc:postgresql:";
+
+    /** PostgreSQL's driver writes other URLs to its own log, with their password. */
+    private static final Pattern OF_POSTGRESQL =
+            Pattern.compile(POSTGRESQL + "(//[A-Za-z0-9._:,\\[\\]-]*/)?[^/?;=@]*(\\?.*)?");
+
+    @Override
+    public boolean accepts(String url) {
+        return url.startsWith("jdbc:") || url.equals(Arbiters.DATA_SOURCE);
+    }
+
+    @Override
+    public Arbiter open(String url, ActorSystem<?> system) {
+        return url.equals(Arbiters.DATA_SOURCE)
+                ? new JdbcArbiter(new Database(url, () -> ArbiterDataSource.connect(system)))
+                : open(url);
+    }
+
+    static Arbiter open(String url) {
+        if (url.startsWith(POSTGRESQL) && !OF_POSTGRESQL.matcher(url).matches()) {
+            throw new IllegalArgumentException("the arbiter " + Arbiters.shown(url) + " has an invalid URL: write "
+                    + POSTGRESQL + "//HOST:PORT/DATABASE?user=NAME&password=SECRET");
+        }
+        Driver driver = driverOf(url);
+        return new JdbcArbiter(new Database(url, () -> connect(driver, url)));
+    }
+
+    /** DriverManager would know only the drivers that the first thread to use it could see. */
+    private static Driver driverOf(String url) {
+        for (Driver driver : ServiceLoader.load(Driver.class, JdbcProvider.class.getClassLoader())) {
+            try {
+                if (driver.acceptsURL(url)) {
+                    return driver;
+                }
+            } catch (SQLException invalid) {
+                throw new IllegalArgumentException("the arbiter " + Arbiters.shown(url) + " has an invalid URL: "
+                        + new Secrets(url).text(invalid));
+            }
+        }
+        throw new IllegalArgumentException("no JDBC driver accepts the URL of the arbiter " + Arbiters.shown(url)
+                + ": correct it, or add the driver, such as org.postgresql:postgresql or"
+                + " org.mariadb.jdbc:mariadb-java-client");
+    }
+
+    /** JDBC has no limit of time for one login. The drivers' own have different units. */
+    private static Connection connect(Driver driver, String url) throws SQLException {
+        Properties limits = new Properties();
+        boolean inSeconds = url.startsWith(POSTGRESQL);
+        if (inSeconds || url.startsWith("jdbc:mariadb:") || url.startsWith("jdbc:mysql:")) {
+            String limit = String.valueOf(Database.RECORD_SECONDS * (inSeconds ? 1 : 1000));
+            limits.setProperty("connectTimeout", limit);
+            limits.setProperty("socketTimeout", limit);
+        }
+        return driver.connect(url, limits);
+    }
+}
