@@ -10,7 +10,7 @@ mtype:Case = {
   none,
 
   /* Mistakes, each with the guarantee that it breaks. */
-  noSwap,                /* noLoss: a sealed voter takes over without the arbiter */
+  noSwap,                /* oneLeader: a sealed voter takes over without the arbiter */
   lastTermNotChecked,    /* noLoss: a voter swaps although its log ends before the recorded term */
   configurationNotFirst, /* noLoss: the term of a take-over begins with an ordinary entry */
   takeOverAfterVoting,   /* oneLeader: the grant still counts after a vote for another */

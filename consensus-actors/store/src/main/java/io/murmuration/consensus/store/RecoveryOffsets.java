@@ -33,6 +33,9 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
      */
     static final long STEP = 1L << 40;
 
+    /** In place of the offset of ids: each generator moves to the clock by itself. */
+    private static final long EACH_ALONE = -1;
+
     /** Sequential keys have ten digits, which the clock does not fit. */
     private static final long SEQUENTIAL_KEYS = TopicKeys.RESTORE_JUMP;
 
@@ -46,7 +49,11 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
         long offset = newest < micros ? micros - newest : STEP;
         // Ids move by the time since the former store began: that many may have been handed out.
         long ids = offset + Math.max(0, newest - keys.beforeFirstId());
-        if (succession.complete()) {
+        if (succession.withOlder()) {
+            long others = succession.complete() ? 0 : offset;
+            return new RecoveryOffsets(
+                    micros, newest + offset, offset, succession.complete() ? 0 : SEQUENTIAL_KEYS, others, EACH_ALONE);
+        } else if (succession.complete()) {
             return new RecoveryOffsets(micros, newest + offset, offset, 0, 0, ids);
         }
         // A generator that is ahead of the clock may be faster than it.
@@ -68,7 +75,7 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
 
     /** Moves the last id of a generator. One that would overflow has no ids left. */
     private long id(long last) {
-        return last + Math.min(ids, Long.MAX_VALUE - last);
+        return ids == EACH_ALONE ? item(last) : last + Math.min(ids, Long.MAX_VALUE - last);
     }
 
     /** Moves the last number of an item. */
@@ -78,7 +85,7 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
 
     /** Returns the numbering after the move of a store that is at revision {@code newest}. */
     Numbering numbering(Numbering before, long newest) {
-        return revisions == 0 ? before : new Numbering(id(before.beforeFirstId(newest)), item(before.lastItem(newest)));
+        return revisions == 0 ? before : new Numbering(ids == EACH_ALONE ? revision : id(before.beforeFirstId(newest)), item(before.lastItem(newest)));
     }
 
     /** Moves the entry of a key. A deletion has no create revision and no version to move. */

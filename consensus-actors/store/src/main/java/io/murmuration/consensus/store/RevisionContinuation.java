@@ -13,8 +13,10 @@ import io.murmuration.consensus.machine.QuietTimes;
  *     keys and versions of documents go on without a gap
  * @param quiet for how long holders that an incomplete state does not know may rely on their
  *     grants. Any time above 0 needs a group at {@link FeatureLevel#ARBITER}
+ * @param withOlder whether a founder of milestone 4 computes the same store. Each id generator then
+ *     moves as it does there
  */
-public record RevisionContinuation(long startMicros, boolean complete, QuietTimes quiet) {
+public record RevisionContinuation(long startMicros, boolean complete, QuietTimes quiet, boolean withOlder) {
 
     private static final long MAX_MICROS = 1L << 53;
 
@@ -23,6 +25,11 @@ public record RevisionContinuation(long startMicros, boolean complete, QuietTime
             throw new IllegalArgumentException("the wall clock shows " + startMicros
                     + " microseconds since 1970, which is not between 1970 and 2255: set the clock");
         }
+    }
+
+    /** A continuation of founders that all run this release. */
+    public RevisionContinuation(long startMicros, boolean complete, QuietTimes quiet) {
+        this(startMicros, complete, quiet, false);
     }
 
     /** A continuation that waits only for the holders that the state knows. */

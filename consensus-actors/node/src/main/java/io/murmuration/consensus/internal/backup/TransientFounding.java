@@ -69,7 +69,8 @@ public record TransientFounding(
             read(backup, (group, content) -> {});
             others.addAll(load(backup, former, mostBytes));
         }
-        return former.continued(founders, new RevisionContinuation(startMicros, isFinal, quiet))
+        boolean withOlder = founders.stream().anyMatch(each -> each.level() < FeatureLevel.ARBITER);
+        return former.continued(founders, new RevisionContinuation(startMicros, isFinal, withOlder ? QuietTimes.NONE : quiet, withOlder))
                 .snapshot();
     }
 
