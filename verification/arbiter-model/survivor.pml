@@ -11,11 +11,11 @@ mtype:Case = {
 
   /* Mistakes, each with the guarantee that it breaks. */
   noSwap,                /* oneLeader: a sealed voter takes over without the arbiter */
-  lastTermNotChecked,    /* noLoss: a voter swaps although its log ends before the recorded term */
-  configurationNotFirst, /* noLoss: the term of a take-over begins with an ordinary entry */
+  lastTermNotChecked,    /* oneLeader: a voter swaps although its log ends before the recorded term */
+  configurationNotFirst, /* oneLeader: the term of a take-over begins with an ordinary entry */
   takeOverAfterVoting,   /* oneLeader: the grant still counts after a vote for another */
   sealOutlivesProcess,   /* oneLeader: a restart takes its stored vote for a seal */
-  onlyAppliedChecked,    /* noLoss: configurations later in the log need not require the survivor */
+  onlyAppliedChecked,    /* oneLeader: configurations later in the log need not require the survivor */
   twoVotersDirectly,     /* noLoss: a change to two voters uses no joint configuration */
   takeOverWhileJoint,    /* noLoss: a joint configuration of two voters counts as two voters */
 
