@@ -1,0 +1,116 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.membership.member.Address;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The stored form of the record, and what the answers of the arbiter prove. */
+class RecordCallsTest {
+
+    private static final long CLUSTER = 0xc1;
+    private static final String STORED = """
+            murmuration-record 1
+            store ffffffffffffffff
+            nonce 0
+            generation 2
+            cluster c1
+            state forming
+            term 0
+            lease 20000 30000
+            quiet 1 2 3 4
+            backup a.backup c0 5 6
+            whole false
+            loss the backup a.backup
+            former c0
+            voter [::1]:7100
+            survivor store b 7
+            end
+            """;
+
+    private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
+    private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
+
+    private static ClusterRecord record() {
+        return ClusterRecord.decode(STORED.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void theStoredFormStays() {
+        ClusterRecord next = ClusterRecord.after(ClusterRecord.after(null, 0xc0, -1), CLUSTER, 5);
+        next.state = ClusterRecord.State.FORMING;
+        next.leaseMillis = 20_000;
+        next.waitMillis = 30_000;
+        next.quiet = new QuietTimes(1, 2, 3, 4);
+        next.backup = new ClusterRecord.Saved("a.backup", 0xc0, 5, 6);
+        next.loss = "the backup\na.backup";
+        next.voters.add(Address.parse("[::1]:7100"));
+        next.survivors.put("store", new ClusterRecord.Survivor(0xb, 7));
+
+        assertThat(next.encode()).asString(StandardCharsets.UTF_8).isEqualTo(STORED);
+        assertThat(record().encode()).isEqualTo(next.encode());
+    }
+
+    @Test
+    void aRecordThatIsCutShortIsRefused() {
+        byte[] whole = STORED.getBytes(StandardCharsets.UTF_8);
+        for (int length = 0; length < whole.length - 1; length++) {
+            byte[] part = Arrays.copyOf(whole, length);
+            assertThatIllegalArgumentException().isThrownBy(() -> ClusterRecord.decode(part));
+        }
+    }
+
+    private void read(long sentSecond, @Nullable String version, long answeredSecond) {
+        calls.read(sentSecond * SECOND);
+        calls.found(version, version == null ? null : record(), answeredSecond * SECOND);
+    }
+
+    @Test
+    void aSwapPermitsFromItsSendingHoweverLateItsAnswerIs() {
+        calls.swap(record(), 0);
+        calls.swapped("v1", 10 * SECOND);
+
+        assertThat(calls.permits(CLUSTER, 19 * SECOND - 1)).isTrue();
+        assertThat(calls.permits(CLUSTER, 19 * SECOND)).isFalse();
+        assertThat(calls.permits(CLUSTER + 1, 11 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aReadPermitsOnlyFromAnEarlierReadOfAnotherVersion() {
+        read(0, null, 0);
+        read(1, "v1", 1);
+        read(2, "v1", 3);
+        assertThat(calls.permits(CLUSTER, 3 * SECOND)).isFalse();
+
+        read(7, "v2", 8);
+
+        assertThat(calls.permits(CLUSTER, 21 * SECOND - 1)).isTrue();
+        assertThat(calls.permits(CLUSTER, 21 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aClaimantCountsOnlyUnbrokenTimeInWhichWritesWork() {
+        read(0, "v1", 0);
+        read(9, "v1", 9);
+        assertThat(calls.unchangedNanos()).isEqualTo(9 * SECOND);
+
+        calls.test(10 * SECOND);
+        calls.failed("read-only", 10 * SECOND);
+        read(20, "v1", 20);
+        assertThat(calls.unchangedNanos()).isNegative();
+
+        calls.test(21 * SECOND);
+        calls.tested(21 * SECOND);
+        read(25, "v1", 25);
+        assertThat(calls.unchangedNanos()).isBetween(4 * SECOND, 5 * SECOND);
+    }
+}
