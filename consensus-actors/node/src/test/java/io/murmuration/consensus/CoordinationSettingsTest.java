@@ -24,6 +24,9 @@ class CoordinationSettingsTest {
                 "config.kept-versions = 0 | config.kept-versions must be | from 1 to 100, not 0",
                 "backup.every = 1 hour | backup.dir is empty | name the folder",
                 "backup { every = 10 ms, dir = b } | backup.every must be | from 1 s",
+                "arbiter.url = /a | arbiter.url is only for | transient = on",
+                "arbiter.lease = 30 s | arbiter.lease needs | arbiter.url or backup.dir",
+                "arbiter { url = /a, lease = 1 s } | arbiter.lease must be | at least 6 s",
                 "expekt = 3 | expekt is not a setting | murmuration.consensus.expect?"
             })
     void aWrongSettingIsNamedWithWhatIsAllowed(String setting, String name, String allowed) {
