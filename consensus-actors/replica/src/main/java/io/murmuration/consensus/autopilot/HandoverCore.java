@@ -80,8 +80,8 @@ public final class HandoverCore {
         /** Returns whether the replica of the store has ended while it was in its group. */
         boolean hasLostStore();
 
-        /** Returns whether the state can outlive all replicas. */
-        boolean hasBackups();
+        /** Returns whether the node has an arbiter, in which the state can outlive all replicas. */
+        boolean hasArbiter();
 
         /** Stops the replica of the store, which was removed for good. */
         void releaseStore();
@@ -221,7 +221,7 @@ public final class HandoverCore {
             MembershipView view = node.view();
             boolean slow = status == null
                     && untilNanos - now > SLOW_ANSWER.toNanos() * 2
-                    && replica.own().get().majorityMayAnswer(view, goal.isTransient());
+                    && (mayTakeOver(replica) || replica.own().get().majorityMayAnswer(view, goal.isTransient()));
             if (slow) {
                 departure.majorityLives(now);
             }
@@ -229,7 +229,7 @@ public final class HandoverCore {
             Step step = status == null ? departure.unanswered(now) : next(status, view, paused, now);
             switch (step.deed()) {
                 case NOTHING -> relieved(now);
-                case ALONE -> alone();
+                case ALONE -> alone(now);
                 case PROMOTE -> change(id -> new Request.PromoteReplica(id, step.replica()));
                 case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
                 case REMOVE -> change(id -> new Request.RemoveReplica(id, step.replica()));
@@ -240,10 +240,15 @@ public final class HandoverCore {
             }
         }
 
+        /** Whatever has become of the other voter, the arbiter may still make this one the leader. */
+        private boolean mayTakeOver(Replica one) {
+            return replicas.hasArbiter() && one.own().get().isOneOfTwo();
+        }
+
         private Step next(GroupStatus status, MembershipView view, boolean paused, long now) {
             GroupView group = GroupView.of(status, view, new AbsenceTracker(), goal, isStore);
             if (goal.isTransient()
-                    && !replicas.hasBackups()
+                    && !replicas.hasArbiter()
                     && departure.extendForHeir(status.replicas(), group, now)) {
                 untilNanos = now + patienceNanos;
                 node.extended();
@@ -281,11 +286,13 @@ public final class HandoverCore {
             }
         }
 
-        private void alone() {
+        private void alone(long now) {
+            // One of two voters may not have applied all that its group has acknowledged.
+            boolean isEarly = now - untilNanos < 0 && replicas.others().stream().anyMatch(this::mayTakeOver);
             if (!isStore) {
                 node.lastOf(replica.group());
                 leftGroup();
-            } else if (awaited) {
+            } else if (awaited && !isEarly) {
                 end(Outcome.LAST);
             } else {
                 lookLater();

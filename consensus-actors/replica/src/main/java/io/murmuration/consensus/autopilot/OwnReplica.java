@@ -20,6 +20,11 @@ public record OwnReplica(long id, Configuration configuration, List<ReplicaAddre
                 || (voters == 2 && wanted > 2);
     }
 
+    /** Returns whether an arbiter may let it go on without the other voter. */
+    boolean isOneOfTwo() {
+        return !configuration.isJoint() && configuration.voters().size() == 2 && configuration.isVoter(id);
+    }
+
     /** Returns the replicas that do not vote. */
     List<Long> learners() {
         return addresses.stream()

@@ -7,6 +7,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Survivor;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
@@ -88,14 +89,14 @@ public final class Arbitration implements Permit {
      * What the node knows at a moment.
      *
      * @param cluster to which it belongs; 0 for none
-     * @param replicas that run on it, the store's first
+     * @param replicas that run on it, the store's first unless that was handed over
      * @param survey the last answers of the store's replicas
      */
     public record Situation(long cluster, List<ReplicaFacts> replicas, Fleet fleet, Survey survey) {
 
         @Nullable
         ReplicaFacts store() {
-            return replicas.isEmpty() ? null : replicas.get(0);
+            return replicas.isEmpty() || !replicas.get(0).group().equals(GroupSettings.STORE) ? null : replicas.get(0);
         }
 
         long lastIndex() {
@@ -112,7 +113,13 @@ public final class Arbitration implements Permit {
      * @param fromReplica whether it continues the node's own replica, or else the best backup
      * @param quiet for which it grants nothing, unless its state has every write
      */
-    public record Claim(GenerationNote note, @Nullable ClusterRecord former, boolean fromReplica, QuietTimes quiet) {}
+    public record Claim(GenerationNote note, @Nullable ClusterRecord former, boolean fromReplica, QuietTimes quiet) {
+
+        /** Returns whether an empty store lacks nothing: no cluster has acknowledged anything. */
+        public boolean mayBeginEmpty() {
+            return former == null || (former.isWhole && former.backup == null);
+        }
+    }
 
     /** How far a node is. */
     public enum Phase {
@@ -626,8 +633,7 @@ public final class Arbitration implements Permit {
             long since = missing.computeIfAbsent(each.group(), group -> now);
             Survivor last = record.survivors.get(each.group());
             Survivor own = new Survivor(each.replica(), each.term());
-            // A log without an entry of that term may lack what the last survivor has committed.
-            boolean mayAsk = last == null || last.replica() == each.replica() || each.lastTerm() >= last.term();
+            boolean mayAsk = record.letsSurvive(each.group(), each.replica(), each.lastTerm());
             if (each.isSealed() && own.equals(last)) {
                 effects.takeOver(each.group(), each.term());
             } else if (!mayAsk || now - since < MISSING_NANOS || !calls.mayCall(now)) {

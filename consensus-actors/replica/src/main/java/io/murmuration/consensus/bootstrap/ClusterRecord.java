@@ -120,6 +120,20 @@ public final class ClusterRecord {
         return quiet;
     }
 
+    /** Returns where this generation comes from, if it may lack acknowledged writes; else empty. */
+    public String loss() {
+        return loss;
+    }
+
+    /**
+     * Returns whether one of two voters may ask to take its group over. A log without an entry of the
+     * last survivor's term may lack what that has committed.
+     */
+    public boolean letsSurvive(String group, long replica, long lastTerm) {
+        Survivor last = survivors.get(group);
+        return last == null || last.replica() == replica || lastTerm >= last.term();
+    }
+
     /** Returns whether a cluster is known never to serve again. */
     boolean isOver(long other) {
         return other == cluster ? state == State.CLOSED : formers.contains(other);

@@ -74,6 +74,25 @@ final class Calls implements ClientEffects {
         began(core.command(command, host.now() + withinNanos, host.now()), then);
     }
 
+    /** Returns the id of the session. */
+    long openSession(long ttlMillis, long withinNanos, Then then) {
+        ClientCore.Opening opening = core.openSession(ttlMillis, host.now() + withinNanos, host.now());
+        began(opening.call(), then);
+        return opening.session();
+    }
+
+    void write(long session, byte[] command, long withinNanos, Then then) {
+        began(core.command(session, command, host.now() + withinNanos, host.now()), then);
+    }
+
+    void closeSession(long session, long withinNanos, Then then) {
+        began(core.closeSession(session, host.now() + withinNanos, host.now()), then);
+    }
+
+    long validUntil(long session) {
+        return core.validUntil(session);
+    }
+
     private void began(long call, Then then) {
         open.put(call, then);
         wantTick();
@@ -87,7 +106,7 @@ final class Calls implements ClientEffects {
             host.after(wait, () -> {
                 if (tickNanos == due) {
                     tickNanos = Long.MAX_VALUE;
-                    core.tick(due);
+                    core.tick(host.now());
                     wantTick();
                 }
             });
@@ -105,11 +124,11 @@ final class Calls implements ClientEffects {
     }
 
     void answered(String endpoint, long cluster, Response response) {
-        if (host.running) {
+        host.run(() -> {
             arrivingFrom = cluster;
             core.response(endpoint, response, host.now());
             wantTick();
-        }
+        });
     }
 
     @Override
@@ -134,7 +153,7 @@ final class Calls implements ClientEffects {
 
     @Override
     public void session(long session, SessionState state) {
-        // The core opens another session by itself.
+        // The core opens its own session again, and a holder asks how long its session is valid.
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.murmuration.lab.simulation.Fault;
 import io.murmuration.lab.simulation.Plan;
 import io.murmuration.lab.simulation.SeedRun;
 import io.murmuration.lab.simulation.Timeline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * One deployment, derived from its seed.
@@ -31,7 +33,9 @@ record DeployPlan(
 
     enum Feature {
         ZONES,
-        BACKUPS,
+        ARBITER,
+        /** The record in the arbiter has a lease. */
+        LEASE,
         /** Each instance sees the list of the seeds as it was up to three seconds ago. */
         LATE_SEEDS,
         /** The nodes are not transient, but get new names all the same. */
@@ -40,6 +44,9 @@ record DeployPlan(
 
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
+
+    /** Less than in the product, which only makes the runs longer. */
+    static final Duration WAIT_FOR_VOTERS = Duration.ofSeconds(45);
 
     /** Returns a run of transient instances without steps and faults. */
     static DeployPlan quiet(int instances) {
@@ -50,23 +57,33 @@ record DeployPlan(
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 0xDE);
         Set<Feature> features = EnumSet.noneOf(Feature.class);
         for (Feature each : Feature.values()) {
-            if (random.nextInt(each == Feature.LASTING ? 8 : 2) == 0) {
+            int chance = switch (each) {
+                case LASTING -> 3;
+                case ARBITER -> 18;
+                case LEASE -> 16;
+                default -> 12;
+            };
+            if (random.nextInt(24) < chance) {
                 features.add(each);
             }
         }
         boolean lasting = features.contains(Feature.LASTING);
-        int expect = lasting || random.nextInt(3) > 0 ? 3 : 1;
+        boolean arbiter = !lasting && features.contains(Feature.ARBITER);
+        int expect = lasting || random.nextInt(3) > (arbiter ? 1 : 0) ? 3 : 1;
         int instances = lasting ? expect : expect + random.nextInt(random.nextBoolean() ? 3 : 6);
+        List<Action> known = Stream.of(Action.values())
+                .filter(each -> arbiter || !each.needsArbiter())
+                .toList();
         List<Action> steps = lasting
                 ? List.of(Action.SURGE, Action.BLUE_GREEN)
-                : List.of(Action.SURGE, Action.ONE_DOWN, Action.BLUE_GREEN, Action.SCALE, Action.RECREATE);
-        List<Action> troubles = List.of(Action.RESTART, Action.PARTITION, Action.CRASH);
+                : known.stream().filter(each -> !each.isFault()).toList();
+        // A lasting founder that is lost for good needs an operator, so it gets no CRASH, the first.
+        List<Action> troubles = known.stream().filter(Action::isFault).toList();
         List<Fault<Action>> actions = new ArrayList<>();
         int count = 1 + random.nextInt(2);
         for (int step = 0; step <= count; step++) {
             for (int faults = random.nextInt(5) / 2; faults > 0; faults--) {
-                // A lasting founder that is lost for good needs an operator.
-                Action kind = troubles.get(random.nextInt(lasting && step == 0 ? 2 : 3));
+                Action kind = troubles.get(random.nextInt(lasting && step == 0 ? 1 : 0, troubles.size()));
                 actions.add(Fault.draw(random, actions.size(), kind, 2 * SECOND));
             }
             // The first step is the founding.
@@ -91,6 +108,19 @@ record DeployPlan(
         return !has(Feature.LASTING);
     }
 
+    boolean hasArbiter() {
+        return isTransient() && has(Feature.ARBITER);
+    }
+
+    boolean hasLease() {
+        return hasArbiter() && has(Feature.LEASE);
+    }
+
+    /** Returns the product's default or a short one; zero for none. */
+    Duration lease() {
+        return Duration.ofSeconds(!hasLease() ? 0 : seed % 2 == 0 ? 30 : 10);
+    }
+
     Goal goal() {
         return new Goal(3, (isTransient() ? 600 : 5) * SECOND, isTransient(), List.of());
     }
@@ -102,7 +132,7 @@ record DeployPlan(
 
     @Override
     public double driftRatio() {
-        return 0;
+        return hasArbiter() ? 0.05 : 0;
     }
 
     @Override

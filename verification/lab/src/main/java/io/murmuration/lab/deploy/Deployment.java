@@ -1,5 +1,7 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.bootstrap.GenerationNote;
+import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.lab.raft.VirtualDisk;
 import io.murmuration.lab.simulation.Fault;
 import io.murmuration.lab.simulation.PlannedCluster;
@@ -23,23 +25,17 @@ final class Deployment extends PlannedCluster<DeployPlan> {
 
     private static final long MILLI = DeployPlan.MILLI;
     private static final long SECOND = DeployPlan.SECOND;
-    private static final long PATIENCE = 120 * SECOND;
+    private static final long PATIENCE = 180 * SECOND;
     private static final int WRITERS = 2;
     private static final int MAX_INSTANCES = 8;
 
-    /** A fault, and the number of moments that it lets pass. */
-    private static final class Armed {
-        final Fault<Action> fault;
-        int passes;
-
-        Armed(Fault<Action> fault) {
-            this.fault = fault;
-            passes = (int) (fault.strength() * fault.strength() * 12);
-        }
-    }
+    /** The writers and the lockers have the first places on the network. */
+    static final int CLIENTS = 4;
 
     final Judge judge = new Judge(this);
-    final BackupShelf backups = new BackupShelf();
+    final MemoryArbiter arbiter = new MemoryArbiter(judge);
+    final Troubles troubles = new Troubles(this);
+    final List<Locker> lockers = new ArrayList<>();
 
     private final SplittableRandom random = simulation().random("deployment");
     private final List<Writer> writers = new ArrayList<>();
@@ -47,11 +43,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     private final Map<String, Pod> byName = new HashMap<>();
     private final Map<String, Pod> byEndpoint = new HashMap<>();
     private final List<Node> nodes = new ArrayList<>();
-    private final List<Armed> armed = new ArrayList<>();
-    private final List<Fault<Action>> partitions = new ArrayList<>();
     private int starting;
-    private int faultsUnderWay;
-    private long lastFaultNanos = Long.MIN_VALUE;
     private long stepNanos;
     private @Nullable Violation broken;
 
@@ -60,6 +52,9 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         for (int i = 0; i < WRITERS; i++) {
             writers.add(new Writer(this, i));
         }
+        for (int i = WRITERS; i < CLIENTS && plan.hasArbiter(); i++) {
+            lockers.add(new Locker(this, i));
+        }
     }
 
     @Override
@@ -67,9 +62,12 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         try {
             tally().add(Count.LASTING_RUNS, plan().isTransient() ? 0 : 1);
             writers.forEach(Writer::work);
+            lockers.forEach(Locker::work);
             for (Fault<Action> action : plan().faults()) {
-                if (action.kind().isFault()) {
-                    armed.add(new Armed(action));
+                if (action.kind().needsArbiter() && !plan().hasArbiter()) {
+                    note("deployment", "has no arbiter for " + action.kind());
+                } else if (action.kind().isFault()) {
+                    troubles.arm(action);
                 } else if (!step(action)) {
                     return;
                 }
@@ -91,8 +89,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             change(step);
         }
         awaitReady();
-        // A fault that has found no moment strikes between the steps.
-        List.copyOf(armed).forEach(each -> strike(each, null, 0));
+        troubles.strikeAll();
         simulation().runUntil(nowNanos() + step.atNanos());
         return repair();
     }
@@ -125,15 +122,58 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 awaitReady();
                 retire(old, patient);
             }
-            case SCALE -> {
-                int wanted = 1 + (int) (step.strength() * step.strength() * MAX_INSTANCES);
-                start(wanted - size);
-                while (old.size() > wanted) {
-                    stop(old.remove(random.nextInt(old.size())));
-                }
-            }
-            default -> recreate(patient);
+            case SCALE -> scale(1 + (int) (step.strength() * step.strength() * MAX_INSTANCES));
+            case RECREATE -> recreate(patient);
+            default -> lose(step);
         }
+    }
+
+    private void scale(int wanted) {
+        List<Pod> old = staying();
+        start(wanted - old.size() - starting);
+        while (old.size() > wanted) {
+            stop(old.remove(random.nextInt(old.size())));
+        }
+    }
+
+    private void lose(Fault<Action> step) {
+        if (step.kind() == Action.LOSE_ONE_OF_TWO) {
+            scale(2);
+            awaitReady();
+        }
+        // Meanwhile there are writes after the last backup, and holders.
+        simulation().runUntil(nowNanos() + random.nextLong(12 * SECOND));
+        List<Pod> victims = staying();
+        if (step.kind() != Action.LOSE_ALL) {
+            victims.removeIf(pod -> !judge.isVoter(pod));
+            int lost = step.kind() == Action.LOSE_MAJORITY ? victims.size() / 2 + 1 : 1;
+            while (victims.size() > lost) {
+                victims.remove(random.nextInt(victims.size()));
+            }
+        }
+        troubles.lose(victims, step);
+        if (random.nextInt(4) == 0) {
+            // A person does not wait for the cluster, and may be wrong about it.
+            after(random.nextLong(40 * SECOND), this::recover);
+        }
+        simulation().runUntil(nowNanos() + 3 * SECOND);
+    }
+
+    private void recover() {
+        if (!nodes.isEmpty()) {
+            Node asked = nodes.get(random.nextInt(nodes.size()));
+            asked.run(asked::recover);
+        }
+    }
+
+    /** If the former cluster goes on after a recovery, the person replaces the recovered instance. */
+    void recovered(Pod pod) {
+        after(90 * SECOND, () -> {
+            if (pod.stays() && GenerationNote.RESTORED.equals(pod.note)) {
+                remove(pod);
+                start(1);
+            }
+        });
     }
 
     /** Stops pods. One that has crashed meanwhile was replaced, and its replacement stays. */
@@ -161,9 +201,12 @@ final class Deployment extends PlannedCluster<DeployPlan> {
      * that no orderly stop did.
      */
     private boolean isLost() {
+        if (plan().hasArbiter()) {
+            return !plan().hasLease() && staying().stream().anyMatch(pod -> judge.needsPerson(pod.known));
+        }
         for (Pod pod : pods) {
-            if (pod.exists() && !pod.stopping && pod.known != 0 && !judge.lives(pod.known)) {
-                if (!judge.hasEnded(pod.known) || hadFaultSince(stepNanos)) {
+            if (pod.stays() && pod.known != 0 && !judge.lives(pod.known)) {
+                if (!judge.hasEnded(pod.known) || troubles.wereSince(stepNanos)) {
                     return true;
                 }
             }
@@ -171,7 +214,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         return false;
     }
 
-    /** Replaces all instances of a cluster that is lost, as its operator would. */
+    /** Recovers a cluster that is lost, or replaces all its instances, as its operator would. */
     private boolean repair() {
         while (isLost()) {
             note("deployment", "has lost its majority");
@@ -180,10 +223,16 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 return false;
             }
             await(
-                    () -> faultsUnderWay == 0 && pods.stream().noneMatch(pod -> pod.exists() && pod.stopping),
+                    () -> !troubles.areUnderWay() && pods.stream().noneMatch(pod -> pod.exists() && pod.stopping),
                     () -> "faults or instances do not end");
             stepNanos = nowNanos();
-            recreate(true);
+            for (int tries = plan().hasArbiter() && random.nextBoolean() ? 5 : 0; tries > 0 && isLost(); tries--) {
+                recover();
+                simulation().runUntil(nowNanos() + 8 * SECOND);
+            }
+            if (isLost()) {
+                recreate(true);
+            }
             awaitReady();
         }
         return true;
@@ -197,7 +246,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
 
     private boolean isReady() {
         List<Pod> staying = staying();
-        if (staying.size() + starting < plan().expect() && !hasCluster()) {
+        if (staying.size() + starting < plan().expect() && (!hasCluster() || judge.isForming())) {
             // Too few instances are left to found a cluster.
             start(1);
         }
@@ -206,11 +255,11 @@ final class Deployment extends PlannedCluster<DeployPlan> {
 
     /** Lets the faults end. Then the cluster must be complete, and have all that it owes. */
     private void settle() {
-        armed.clear();
+        troubles.disarm();
         if (pods.isEmpty()) {
             start(plan().instances());
         }
-        await(() -> faultsUnderWay == 0, () -> "faults do not end");
+        await(() -> !troubles.areUnderWay(), () -> "faults do not end");
         do {
             if (!repair()) {
                 return;
@@ -222,6 +271,12 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         long since = nowNanos();
         writers.get(0).read(() -> {});
         await(() -> judge.hasReadSince(since), () -> "no read succeeds");
+        long locks = tally().get(Count.LOCKS);
+        await(
+                () -> lockers.isEmpty()
+                        || tally().get(Count.LOCKS) > locks
+                        || lockers.stream().anyMatch(each -> each.holds() && judge.isAble(each.identity)),
+                () -> "nobody gets the lock");
     }
 
     private String unsettled() {
@@ -252,23 +307,24 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     private void await(BooleanSupplier condition, Supplier<String> failure) {
         long until = nowNanos() + PATIENCE;
         while (!condition.getAsBoolean()) {
-            Invariant.PROGRESS.require(nowNanos() < until, failure);
+            checkBroken();
+            Invariant.PROGRESS.require(nowNanos() < until || troubles.wereSince(nowNanos() - PATIENCE), failure);
             simulation().runUntil(nowNanos() + 100 * MILLI);
         }
     }
 
     private List<Pod> staying() {
         List<Pod> staying = new ArrayList<>(pods);
-        staying.removeIf(pod -> !pod.exists() || pod.stopping);
+        staying.removeIf(pod -> !pod.stays());
         return staying;
     }
 
-    private void start(int count) {
+    void start(int count) {
         for (int i = 0; i < count; i++) {
             starting++;
             after(random.nextLong(1 + plan().spreadNanos()), () -> {
                 starting--;
-                Pod pod = new Pod(simulation(), WRITERS + pods.size(), plan());
+                Pod pod = new Pod(simulation(), CLIENTS + pods.size(), plan());
                 pods.add(pod);
                 byName.put(pod.name, pod);
                 byEndpoint.put(pod.endpoint, pod);
@@ -278,14 +334,14 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         }
     }
 
-    private void launch(Pod pod) {
+    void launch(Pod pod) {
         Node node = new Node(this, pod, random.split());
         pod.node = node;
         nodes.add(node);
         node.start();
     }
 
-    private void stop(Pod pod) {
+    void stop(Pod pod) {
         if (pod.exists() && !pod.stopping) {
             pod.stopping = true;
             pod.heirs = staying().stream().filter(Pod::isReady).toList();
@@ -297,7 +353,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         }
     }
 
-    private void kill(Pod pod) {
+    void kill(Pod pod) {
         Node node = pod.node;
         if (node != null) {
             if (node.replica != null) {
@@ -318,110 +374,27 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         pod.goneNanos = nowNanos();
     }
 
-    /** A node is in the middle of a founding or a handover. Faults and writes are aimed here. */
+    /** A node is in the middle of a founding, a claim or a handover. Faults and writes are aimed here. */
     void moment(Node node, Count during) {
-        if (random.nextInt(4) == 0 || node.isEnding()) {
+        if (random.nextInt(4) == 0 || node.life.state() == NodeLife.State.STOPPED) {
             Writer writer = writers.get(random.nextInt(WRITERS));
             writer.after(0, () -> writer.write(() -> {}));
         }
-        for (Armed each : List.copyOf(armed)) {
-            if (each.passes-- == 0) {
-                tally().add(during);
-                // Most strike within the few round trips of a change.
-                strike(each, node.pod, each.fault.atNanos() / (each.fault.number() % 3 == 0 ? 8 : 100));
-            }
-        }
+        troubles.moment(node, during);
     }
 
-    private void strike(Armed due, @Nullable Pod actor, long delayNanos) {
-        Fault<Action> fault = due.fault;
-        armed.remove(due);
-        faultsUnderWay++;
-        after(delayNanos, () -> {
-            Runnable end = fault.kind() == Action.PARTITION ? split(fault) : crash(fault, victim(fault, actor));
-            after(fault.lengthNanos(), () -> {
-                end.run();
-                faultsUnderWay--;
-                lastFaultNanos = nowNanos();
-            });
-        });
-    }
-
-    /** Returns the node whose moment it is, the leader, or any. */
-    private @Nullable Pod victim(Fault<Action> fault, @Nullable Pod actor) {
-        Node leader = leader();
-        int choice = (int) (fault.choice() & 0xFF);
-        if (choice % 3 == 0 && actor != null && actor.node != null) {
-            return actor;
-        } else if (choice % 3 == 1 && leader != null) {
-            return leader.pod;
-        }
-        return nodes.isEmpty() ? null : nodes.get(choice / 3 % nodes.size()).pod;
-    }
-
-    private @Nullable Node leader() {
+    @Nullable Node leader() {
         return nodes.stream()
                 .filter(node -> node.replica != null && node.replica.pilot.leads())
                 .findFirst()
                 .orElse(null);
     }
 
-    /** Returns what ends the fault. */
-    private Runnable crash(Fault<Action> fault, @Nullable Pod pod) {
-        if (pod == null) {
-            return () -> {};
-        }
-        tally().add(fault.kind());
-        note(pod.name, "crashes");
-        if (fault.kind() == Action.CRASH || pod.stopping) {
-            remove(pod);
-            start(pod.stopping ? 0 : 1);
-            return () -> {};
-        }
-        kill(pod);
-        return () -> {
-            if (pod.exists()) {
-                launch(pod);
-            }
-        };
-    }
-
-    private Runnable split(Fault<Action> fault) {
-        tally().add(Action.PARTITION);
-        partitions.add(fault);
-        note(
-                "network",
-                "splits off "
-                        + nodes.stream().filter(node -> side(fault, node.place)).toList());
-        return () -> {
-            note("network", "heals");
-            partitions.remove(fault);
-            nodes.forEach(node -> node.after(random.nextLong(SECOND), node.gossip::refute));
-        };
-    }
-
-    private static boolean side(Fault<Action> partition, int place) {
-        return partition.side(place % (Long.SIZE - Fault.SIDES_FROM_BIT));
-    }
-
-    boolean connects(int from, int to) {
-        for (int i = 0; i < partitions.size(); i++) {
-            if (side(partitions.get(i), from) != side(partitions.get(i), to)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    boolean hadFaultSince(long nanos) {
-        return faultsUnderWay > 0 || lastFaultNanos >= nanos;
-    }
-
     /** Returns the addresses that the seeds listed at that time. */
     List<Address> seeds(long atNanos) {
         List<Address> listed = new ArrayList<>();
         for (Pod pod : pods) {
-            if (pod.startNanos <= atNanos && atNanos < pod.goneNanos) {
+            if (pod.startNanos <= atNanos && atNanos < Math.min(pod.goneNanos, pod.unlistedNanos)) {
                 listed.add(pod.address);
             }
         }
@@ -448,11 +421,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     }
 
     boolean isFounder(Pod pod) {
-        return pod.place < WRITERS + plan().instances();
-    }
-
-    boolean hasBackups() {
-        return plan().has(DeployPlan.Feature.BACKUPS) && plan().isTransient();
+        return pod.place < CLIENTS + plan().instances();
     }
 
     long wallMicros() {

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -64,16 +63,19 @@ final class Gossip {
     /** Equal for equal views, which need no exchange. */
     private long digest;
 
+    /** Null until the node advertises something. */
+    private @Nullable Rumour own;
+
     private @Nullable MembershipView view;
+    private @Nullable Fleet fleet;
 
     Gossip(Node node) {
         this.node = node;
         world = node.world;
-        id = new NodeId(node.pod.name, 1 + node.now());
+        id = new NodeId(node.pod.name, 1 + world.nowNanos());
         patienceRounds = 2 + node.random.nextInt(4);
     }
 
-    /** Joins, after the first {@link #publish}. */
     void start() {
         node.after(world.plan().gossipNanos(), this::round);
     }
@@ -85,9 +87,10 @@ final class Gossip {
         version++;
         Attributes attributes = new Attributes(version, pod.address, endpoints, tags, 1, 1);
         Rumour rumour = new Rumour(node, new Member(id, version, state, attributes), said);
+        own = rumour;
         hear(rumour);
         for (Node other : world.nodes()) {
-            if (other != node && world.connects(node.place, other.place)) {
+            if (other != node && world.troubles.connects(node.place, other.place)) {
                 int hops = world.plan().isSteady() ? 1 : 1 + node.random.nextInt(4);
                 other.after(hops * world.plan().gossipNanos(), () -> other.gossip.hear(rumour));
             }
@@ -96,26 +99,26 @@ final class Gossip {
 
     /** Tells all that this node is alive. */
     void refute() {
-        publish(own().instance().advertisement(), own().member().state());
-    }
-
-    private Rumour own() {
-        return Objects.requireNonNull(known.get(id.name()));
+        if (own != null) {
+            publish(own.instance().advertisement(), own.member().state());
+        }
     }
 
     private void hear(Rumour rumour) {
         Rumour before = known.get(rumour.member().name());
-        if (before == null || rumour.overrides(before.member())) {
+        boolean isHearsay = rumour.member().name().equals(id.name()) && !rumour.equals(own);
+        if (!isHearsay && (before == null || rumour.overrides(before.member()))) {
             known.put(rumour.member().name(), rumour);
             digest += rumour.digest() - (before == null ? 0 : before.digest());
             missedRounds.remove(rumour.member().name());
             view = null;
+            fleet = null;
             node.membersChanged();
         }
     }
 
     private boolean reaches(Node other) {
-        return other.running && world.connects(node.place, other.place);
+        return other.running && !other.isPaused() && world.troubles.connects(node.place, other.place);
     }
 
     private void round() {
@@ -124,7 +127,9 @@ final class Gossip {
         peers.removeIf(other -> other == node || !reaches(other));
         if (!peers.isEmpty()) {
             Gossip peer = peers.get(node.random.nextInt(peers.size())).gossip;
-            peer.hear(own());
+            if (own != null) {
+                peer.hear(own);
+            }
             for (Rumour each : peer.digest == digest ? List.<Rumour>of() : peer.known.values()) {
                 if (each.member().isLive() || !reaches(each.node())) {
                     hear(each);
@@ -157,7 +162,10 @@ final class Gossip {
 
     /** Returns the same as {@link Fleet#of} of the view. */
     Fleet fleet() {
-        return new Fleet(
-                id.name(), known.values().stream().map(Rumour::instance).toList());
+        if (fleet == null) {
+            fleet = new Fleet(
+                    id.name(), known.values().stream().map(Rumour::instance).toList());
+        }
+        return fleet;
     }
 }

@@ -4,13 +4,14 @@ import io.murmuration.lab.simulation.Guarantee;
 
 /** The guarantees of a deployment. */
 public enum Invariant implements Guarantee {
-    WRITES_KEPT("no acknowledged write is lost while a majority lives, or after a final backup"),
-    ONE_CLUSTER("only the newest cluster answers, and only when those before it have ended or lost their majority"),
+    WRITES_KEPT("no acknowledged write is lost while a majority or one of two voters lives, or after a final backup"),
+    ONE_CLUSTER("only the cluster of the record answers; without one, only the newest, after the end of the others"),
+    ONE_HOLDER("no lock has two holders, each by its own clock"),
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
-    VOTERS_KEPT("a crash never lowers the number of voters"),
+    VOTERS_KEPT("without an arbiter, a crash never lowers the number of voters"),
     HANDED_OVER("a voter that stops in order and reaches a majority is no voter when it ends"),
     GRACE("an instance that stops in order ends within its grace period, unless its heir is receiving the state"),
-    PROGRESS("while a majority lives, instances get ready, and the cluster gets its voters and spares"),
+    PROGRESS("with a lease, or while a majority lives, instances get ready, and the cluster gets its voters and spares"),
     SOUND("nothing throws an exception");
 
     private final String rule;

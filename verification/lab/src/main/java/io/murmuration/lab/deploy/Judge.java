@@ -3,10 +3,15 @@ package io.murmuration.lab.deploy;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.lab.raft.DurableLog;
 import io.murmuration.lab.simulation.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the {@link Invariant}s. It sees all replicas and all answers, in true time. */
 final class Judge {
@@ -27,6 +33,12 @@ final class Judge {
     private static final long AFTERMATH_NANOS = 5 * DeployPlan.SECOND;
 
     private static final long SAMPLE_NANOS = 100 * DeployPlan.MILLI;
+
+    /** A cluster that could serve for so long has renewed its record. */
+    private static final long RENEWED_NANOS = 10 * DeployPlan.SECOND;
+
+    /** Without a lease, an instance serves for ten seconds after a call in vain, by its clock. */
+    private static final long UNANSWERED_NANOS = 11 * DeployPlan.SECOND;
 
     /** @param floor the highest token when it began */
     record Write(Bytes key, long floor) {}
@@ -48,8 +60,17 @@ final class Judge {
         boolean sealed;
         boolean ended;
 
-        /** Its writes up to this revision must outlive it. */
+        /** A backup has its writes up to this revision. */
         long backedUp;
+
+        /** Its writes after this revision were lost with good reason. */
+        long keptUpTo = Long.MAX_VALUE;
+
+        /** When faults have last kept it from serving. */
+        long unableNanos;
+
+        /** Whether it has answered without a lease while its leader could not reach the record. */
+        boolean wasUnguarded;
 
         Cluster(Acceptance founding) {
             this.founding = founding;
@@ -64,8 +85,13 @@ final class Judge {
     /** For how long each instance that leaves has reached no majority. */
     private final Map<String, Long> cutOff = new HashMap<>();
 
-    /** The backup folder says that all others are over (T-8, T-9). */
-    private long foundedLast;
+    /** For each cluster that was built: up to which revision backups then had each former one. */
+    private final Map<Long, Map<Long, Long>> backedUpBefore = new HashMap<>();
+
+    private final Set<Long> recoveries = new HashSet<>();
+
+    /** The cluster of the record; without an arbiter, the one that was founded last. */
+    private long newest;
 
     private long current;
     private long highest;
@@ -85,9 +111,10 @@ final class Judge {
     }
 
     void founded(Acceptance founding, SnapshotMeta first) {
-        if (clusters.putIfAbsent(founding.clusterId(), new Cluster(founding)) == null) {
-            foundedLast = founding.clusterId();
+        if (!world.plan().hasArbiter() && !clusters.containsKey(founding.clusterId())) {
+            newest = founding.clusterId();
         }
+        clusters.putIfAbsent(founding.clusterId(), new Cluster(founding));
         configured(founding.clusterId(), first.index(), first.configuration(), founding.replicas());
     }
 
@@ -109,7 +136,8 @@ final class Judge {
             List<String> before = names(cluster, cluster.voters);
             boolean fewer = next.voters().size()
                     < Math.min(before.size(), world.plan().goal().voters());
-            if (fewer && before.stream().noneMatch(cutOff::containsKey)) {
+            // With an arbiter, two instances drop a dead third voter, and one of them goes on alone.
+            if (fewer && !world.plan().hasArbiter() && before.stream().noneMatch(cutOff::containsKey)) {
                 world.broke(new Violation(
                         Invariant.VOTERS_KEPT,
                         before + " became " + names(cluster, next.voters()) + ", and none leaves"));
@@ -129,9 +157,11 @@ final class Judge {
     /** Returns whether a majority of the voters is in such pods, before and after a change. */
     private boolean hasMajority(Cluster cluster, Predicate<Pod> counts) {
         for (ReplicaSet voters : List.of(cluster.voters, cluster.configuration.voters())) {
-            long there = names(cluster, voters).stream()
-                    .filter(name -> counts.test(world.podNamed(name)))
-                    .count();
+            int there = 0;
+            for (int i = 0; i < voters.size(); i++) {
+                Pod pod = podOf(cluster, voters.at(i));
+                there += pod != null && counts.test(pod) ? 1 : 0;
+            }
             if (there <= voters.size() / 2) {
                 return false;
             }
@@ -139,60 +169,186 @@ final class Judge {
         return true;
     }
 
-    /** Returns whether a cluster has not ended, and a majority of its voters has its disks. */
+    /** Returns the pod of a replica; null if that has given the log up. */
+    private @Nullable Pod podOf(Cluster cluster, long replica) {
+        Pod pod = world.podNamed(cluster.nodes.getOrDefault(replica, "?"));
+        return pod.formers.contains(new Standing.Initialised(cluster.founding.clusterId(), replica)) ? null : pod;
+    }
+
+    /**
+     * Returns whether one of two voters is in such a pod, and may go on alone: it knows that it is
+     * one of two, and the record has not given the other one a term that it lacks.
+     */
+    private boolean hasSurvivor(Cluster cluster, Predicate<Pod> counts) {
+        Configuration now = cluster.configuration;
+        ClusterRecord record = world.arbiter.record;
+        for (int i = 0; i < 2 && record != null && !now.isJoint() && now.voters().size() == 2; i++) {
+            long id = now.voters().at(i);
+            Pod pod = podOf(cluster, id);
+            Replica replica = pod == null || pod.node == null ? null : pod.node.replica;
+            if (pod != null && replica != null && counts.test(pod) && now.equals(replica.configuration)) {
+                DurableLog log = pod.disk.log();
+                if (record.letsSurvive(GroupSettings.STORE, id, log.term(log.lastIndex()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a cluster has not ended, and enough of its voters have their disks. */
     boolean lives(long id) {
-        return !cluster(id).ended && hasMajority(cluster(id), Pod::exists);
+        Cluster cluster = cluster(id);
+        return !cluster.ended && (hasMajority(cluster, Pod::exists) || hasSurvivor(cluster, Pod::exists));
+    }
+
+    /** Returns whether the record names this cluster, and it cannot go on without a lease. */
+    boolean needsPerson(long id) {
+        return id != 0 && id == newest && !hasEnded(id) && !isForming() && !lives(id);
+    }
+
+    boolean isForming() {
+        return world.arbiter.record != null && world.arbiter.record.state() == ClusterRecord.State.FORMING;
     }
 
     boolean hasEnded(long id) {
         return cluster(id).ended;
     }
 
-    /** A replica answers a write or a linearizable read. */
-    void answers(long id) {
-        if (id != foundedLast) {
-            world.broke(new Violation(
-                    Invariant.ONE_CLUSTER, shown(id) + " answers after " + shown(foundedLast) + " was founded"));
+    boolean isVoter(Pod pod) {
+        return newest != 0 && names(cluster(newest), cluster(newest).voters).contains(pod.name);
+    }
+
+    /** Returns whether the record names this cluster, and no fault keeps it from serving now. */
+    boolean isAble(long id) {
+        if (id != newest || cluster(id).sealed) {
+            return false;
+        }
+        Cluster cluster = cluster(id);
+        List<Pod> running = names(cluster, cluster.configuration.voters()).stream()
+                .map(world::podNamed)
+                .filter(pod -> pod.node != null && !pod.node.isPaused())
+                .toList();
+        // Any of them may lead, and a leader stays one without its arbiter.
+        if (world.troubles.isArbiterShaky() || running.stream().anyMatch(this::missesArbiter)) {
+            return false;
+        }
+        return hasSurvivor(cluster, running::contains)
+                || running.stream()
+                        .anyMatch(one -> hasMajority(
+                                cluster, pod -> running.contains(pod) && world.troubles.connects(one.place, pod.place)));
+    }
+
+    private boolean missesArbiter(Pod pod) {
+        return !world.troubles.reachesArbiter(pod.place)
+                || (pod.node != null && pod.node.wasHeldUpSince(world.nowNanos()));
+    }
+
+    private void sampleAbility() {
+        if (!isAble(newest)) {
+            cluster(newest).unableNanos = world.nowNanos();
+        }
+        world.after(5 * SAMPLE_NANOS, this::sampleAbility);
+    }
+
+    /** A node begins to build a cluster. */
+    void builds(long id, boolean isByPerson) {
+        Map<Long, Long> revisions = new HashMap<>();
+        clusters.forEach((former, each) -> revisions.put(former, isByPerson && former == newest ? 0 : each.backedUp));
+        backedUpBefore.put(id, revisions);
+        if (isByPerson) {
+            recoveries.add(id);
+        }
+    }
+
+    /** A swap has landed. */
+    void recorded(ClusterRecord record) {
+        long id = record.cluster();
+        cluster(id).ended |= record.state() == ClusterRecord.State.CLOSED;
+        if (id == newest) {
+            return;
+        }
+        world.note("record", "names cluster " + shown(id) + (record.loss().isEmpty() ? "" : ", from " + record.loss()));
+        if (newest == 0) {
+            world.after(0, this::sampleAbility);
+        } else if (!record.loss().isEmpty() && world.nowNanos() - cluster(newest).unableNanos < RENEWED_NANOS) {
+            Map<Long, Long> revisions = Objects.requireNonNull(backedUpBefore.get(id));
+            clusters.forEach((former, each) ->
+                    each.keptUpTo = Math.min(each.keptUpTo, former == id ? Long.MAX_VALUE : revisions.getOrDefault(former, 0L)));
+        }
+        world.tally().add(Count.RECOVERIES, recoveries.contains(id) ? 1 : 0);
+        world.tally().add(Count.CLUSTERS_FROM_REPLICA, record.state() == ClusterRecord.State.OPEN ? 1 : 0);
+        newest = id;
+        cluster(id).unableNanos = world.nowNanos();
+    }
+
+    /** A replica answers a client outside of the instances. */
+    void answers(Node node, long id) {
+        Cluster cluster = cluster(id);
+        boolean isUnguarded = node.arbiter != null
+                && !world.plan().hasLease()
+                && node.arbiter.troubleNanos > world.nowNanos() - UNANSWERED_NANOS;
+        cluster.wasUnguarded |= isUnguarded;
+        if (id != newest && isUnguarded) {
+            world.tally().add(Count.ANSWERS_OF_FORMER);
+            return;
+        } else if (id != newest) {
+            world.broke(new Violation(Invariant.ONE_CLUSTER, shown(id) + " answers, and " + shown(newest) + " is current"));
         }
         if (id == current) {
             return;
         }
-        Cluster cluster = cluster(id);
-        if (cluster.answered || (current != 0 && lives(current))) {
-            world.broke(new Violation(Invariant.ONE_CLUSTER, shown(id) + " answers beside " + shown(current)));
+        if (!world.plan().hasArbiter()) {
+            if (cluster.answered || (current != 0 && lives(current))) {
+                world.broke(new Violation(Invariant.ONE_CLUSTER, shown(id) + " answers beside " + shown(current)));
+            }
+            // There are no backups.
+            writes.clear();
         }
         Acceptance.Origin origin = cluster.founding.origin();
-        boolean complete = origin != null && origin.isFinal();
-        if (!complete) {
-            // What the clusters before had not backed up is lost for good.
-            writes.removeIf(each -> each.revision() > cluster(each.cluster()).backedUp);
-        }
         if (origin != null && !origin.backup().isEmpty()) {
-            world.tally().add(complete ? Count.CLUSTERS_FROM_FINAL_BACKUP : Count.CLUSTERS_FROM_OTHER_BACKUP);
+            world.tally().add(origin.isFinal() ? Count.CLUSTERS_FROM_FINAL_BACKUP : Count.CLUSTERS_FROM_OTHER_BACKUP);
         }
         world.tally().add(Count.CLUSTERS);
         cluster.answered = true;
         current = id;
     }
 
+    /** A client relies on its lock. */
+    void holds(Locker one) {
+        for (Locker other : world.lockers) {
+            if (other != one && one.holds() && other.holds()) {
+                long former = one.identity == newest ? other.identity : one.identity;
+                Invariant.ONE_HOLDER.require(
+                        one.identity != other.identity && cluster(former).wasUnguarded,
+                        () -> one + " has the lock of " + shown(one.identity) + ", and " + other + " that of "
+                                + shown(other.identity));
+            }
+        }
+    }
+
+    /** A backup counts only while the record names its cluster. */
     void backedUp(long id, long revision) {
-        if (world.hasBackups()) {
+        if (id == newest) {
             cluster(id).backedUp = Math.max(cluster(id).backedUp, revision);
         }
     }
 
     /** The last voter ends its cluster. */
-    void sealed(Pod last) {
-        cluster(last.known).sealed = true;
+    void sealed(Pod last, long id) {
+        cluster(id).sealed = true;
         for (Pod heir : last.heirs) {
             Invariant.HANDED_OVER.require(
-                    heir.stopping || world.hadFaultSince(heir.startNanos),
+                    heir.stopping || world.troubles.wereSince(heir.startNanos),
                     () -> last + " ends the cluster, although " + heir + " was ready before it was told to stop");
         }
     }
 
-    void ended(long id) {
-        cluster(id).ended = true;
+    /** A node deletes its files of this cluster; 0 if it has none. */
+    void discards(long id) {
+        if (id != 0 && cluster(id).sealed) {
+            cluster(id).ended = true;
+        }
     }
 
     Write begins() {
@@ -202,6 +358,9 @@ final class Judge {
     void acknowledged(Write write, long cluster, long revision) {
         world.tally().add(Count.WRITES);
         world.simulation().trace().add(revision);
+        if (cluster != newest && cluster(cluster).wasUnguarded) {
+            return;
+        }
         Invariant.TOKENS_RISE.require(
                 revision > write.floor() && tokens.add(revision),
                 () -> "cluster " + shown(cluster) + " gave " + revision + " after " + write.floor());
@@ -211,11 +370,14 @@ final class Judge {
 
     void read(long cluster, long beganNanos, List<KeyValue> entries) {
         world.tally().add(Count.READS);
+        if (cluster != newest && cluster(cluster).wasUnguarded) {
+            return;
+        }
         Set<Bytes> found = new HashSet<>();
         entries.forEach(each -> found.add(each.key()));
         for (Acknowledged each : writes) {
             Invariant.WRITES_KEPT.require(
-                    each.atNanos() >= beganNanos || found.contains(each.key()),
+                    each.atNanos() >= beganNanos || each.revision() > cluster(each.cluster()).keptUpTo || found.contains(each.key()),
                     () -> "cluster " + shown(cluster) + " lacks " + each.key() + ", which " + shown(each.cluster())
                             + " acknowledged at " + each.atNanos() / 1e9 + " s");
         }
@@ -235,15 +397,17 @@ final class Judge {
     }
 
     private void sample(Pod pod) {
-        Predicate<Pod> reached = other -> other.node != null && world.connects(pod.place, other.place);
-        if (pod.known != 0 && !hasMajority(cluster(pod.known), reached)) {
+        Predicate<Pod> reached = other -> other.node != null && !other.node.isPaused() && world.troubles.connects(pod.place, other.place);
+        if (pod.known != 0 && !(world.plan().hasArbiter()
+                        ? isAble(pod.known) && reached.test(pod) && (hasMajority(cluster(pod.known), reached) || hasSurvivor(cluster(pod.known), pod::equals))
+                        : hasMajority(cluster(pod.known), reached))) {
             cutOff.merge(pod.name, SAMPLE_NANOS, Long::sum);
         }
         world.after(SAMPLE_NANOS, () -> sampleAgain(pod));
     }
 
     private void sampleAgain(Pod pod) {
-        if (pod.node != null && !pod.node.stays()) {
+        if (pod.node != null && (pod.stopping || pod.node.life.state() == NodeLife.State.HANDING_OVER)) {
             sample(pod);
         } else if (!pod.stopping) {
             cutOff.remove(pod.name);
@@ -253,7 +417,7 @@ final class Judge {
     /** An instance that stops in order is about to end. */
     void closes(Pod pod) {
         Cluster cluster = clusters.get(pod.known);
-        if (cluster == null || cluster.sealed || !lives(pod.known)) {
+        if (cluster == null || cluster.sealed || pod.known != newest || !lives(pod.known)) {
             return;
         }
         if (!names(cluster, cluster.voters).contains(pod.name)
@@ -264,7 +428,7 @@ final class Judge {
         world.tally().add(Count.VOTERS_CUT_OFF);
         boolean excused = world.plan().isTransient()
                 ? cutOff.getOrDefault(pod.name, 0L) >= CUT_OFF_NANOS
-                : world.hadFaultSince(world.nowNanos() - AFTERMATH_NANOS);
+                : world.troubles.wereSince(world.nowNanos() - AFTERMATH_NANOS);
         Invariant.HANDED_OVER.require(excused, () -> pod + " ends as one of " + names(cluster, cluster.voters));
     }
 
@@ -286,6 +450,7 @@ final class Judge {
                 .count();
         // Fewer instances than voters keep the place of one that has crashed.
         boolean complete = pods.size() < wanted || (voters.size() == wanted && running == all.size());
+        complete &= !world.plan().hasArbiter() || pods.size() != 2 || voters.size() >= 2;
         long replicas = world.plan().isTransient() ? Math.min(pods.size(), wanted + 2) : pods.size();
         return complete && !now.isJoint() && running == replicas && holders == replicas
                 ? ""

@@ -1,70 +1,67 @@
 package io.murmuration.lab.deploy;
 
-import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
-import io.murmuration.consensus.bootstrap.Acceptance;
-import io.murmuration.consensus.bootstrap.Bootstrap;
 import io.murmuration.consensus.bootstrap.BootstrapSettings;
-import io.murmuration.consensus.bootstrap.ClusterBootstrap;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
-import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
-import io.murmuration.consensus.bootstrap.Standing;
-import io.murmuration.consensus.bootstrap.TransientBootstrap;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
-import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.group.GroupReplica;
-import io.murmuration.consensus.log.InitialSnapshot;
-import io.murmuration.consensus.raft.Configuration;
-import io.murmuration.consensus.raft.SnapshotMeta;
-import io.murmuration.lab.raft.Contents;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.life.LifeSettings;
+import io.murmuration.consensus.life.LocalReplicas;
+import io.murmuration.consensus.life.NodeLife;
+import io.murmuration.consensus.life.NodeLife.State;
+import io.murmuration.consensus.life.NodeProcess;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
+import io.murmuration.consensus.recovery.Survey;
+import io.murmuration.lab.simulation.Violation;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The process of an instance. It runs the cores of a node, as {@code CoordinationActor} does. */
-final class Node extends Host implements TransientBootstrap.Effects {
+/** The process of an instance. It runs the {@link NodeLife} of the product. */
+final class Node extends Host implements NodeProcess {
 
     private static final long MILLI = DeployPlan.MILLI;
-    private static final long TICK = 100 * MILLI;
+    private static final long SECOND = DeployPlan.SECOND;
 
     /** As in the product, a node waits for others for four fifths of its grace period. */
-    static final long GRACE = 30 * DeployPlan.SECOND;
+    private static final long GRACE = 30 * SECOND;
 
     final Pod pod;
     final Gossip gossip;
     final Calls calls;
+    final PodFiles files;
+    final NodeLife life;
+
+    /** Null if the plan has no arbiter. */
+    final @Nullable ArbiterLink arbiter;
 
     @Nullable
     Replica replica;
 
-    /** Also of a replica that was removed; 0 = none. */
-    long replicaId;
-
     private final DeployPlan plan;
     private final long seedsLagNanos;
-    private Bootstrap bootstrap;
     private Fleet fleet;
-    private long cluster;
-    private @Nullable NodeAdvertisement presented;
     private @Nullable NodeAdvertisement advertised;
-    private Stage stage = Stage.STAYING;
-    private @Nullable Leaving handover;
-    private boolean ending;
-    private boolean stale;
+    private Survey survey = new Survey(List.of());
+    private boolean isSurveying;
+    private boolean isRecovering;
     private boolean refreshDue;
-    private boolean tickDue;
-    private @Nullable Spare spare;
-    private boolean sparesWait;
+    private String waiting = "";
+
+    /** When its time to stop has started last. */
+    private long graceNanos;
 
     Node(Deployment world, Pod pod, SplittableRandom random) {
         super(world, pod.place, random);
@@ -73,54 +70,39 @@ final class Node extends Host implements TransientBootstrap.Effects {
         gossip = new Gossip(this);
         calls = new Calls(this);
         fleet = gossip.fleet();
-        seedsLagNanos = plan.has(DeployPlan.Feature.LATE_SEEDS) ? random.nextLong(3 * DeployPlan.SECOND) : 0;
-        bootstrap = newBootstrap();
+        seedsLagNanos = plan.has(DeployPlan.Feature.LATE_SEEDS) ? random.nextLong(3 * SECOND) : 0;
+        files = new PodFiles(this);
+        arbiter = plan.hasArbiter() ? new ArbiterLink(this) : null;
+        life = new NodeLife(
+                new LifeSettings(plan.goal(), expect(), plan.lease(), DeployPlan.WAIT_FOR_VOTERS, false),
+                this,
+                files,
+                arbiter);
     }
 
-    private Bootstrap newBootstrap() {
-        // Three new lasting nodes that see only each other would found a second cluster.
-        int expect = plan.isTransient() || world.isFounder(pod) ? plan.expect() : 0;
-        BootstrapSettings settings = BootstrapSettings.of(pod.name, pod.endpoint, expect, List.of());
-        return plan.isTransient()
-                ? new TransientBootstrap(settings, pod.standing, random.split(), this)
-                : new ClusterBootstrap(settings, pod.standing, random.split(), this);
+    /** Three new lasting nodes that see only each other would found a second cluster. */
+    private int expect() {
+        return plan.isTransient() || world.isFounder(pod) ? plan.expect() : 0;
     }
 
     void start() {
         note("starts" + (pod.zone.isEmpty() ? "" : " in " + pod.zone));
-        bootstrap.start(now());
-        if (pod.standing instanceof Standing.Initialised done) {
-            enter(done.clusterId(), done.replicaId(), true);
-        }
+        life.refresh();
         gossip.start();
-        changed();
     }
 
     void note(String what) {
         world.note(pod.name, what);
     }
 
-    boolean stays() {
-        return stage == Stage.STAYING;
-    }
-
-    boolean isFounding() {
-        return presented != null && presented.state() == NodeAdvertisement.State.ACCEPTED;
-    }
-
-    boolean isEnding() {
-        return ending;
-    }
-
     /** Returns whether its readiness probe succeeds. A replica must be in its group. */
     boolean isReady() {
-        if (spare != null && !spare.waitsFor.isEmpty()) {
-            return false;
-        }
-        if (replica == null) {
-            return spare != null;
-        }
-        return replica.configuration.contains(replicaId) && replica.core.raft().leader() != 0;
+        Replica own = replica;
+        return life.state() == State.SERVING
+                && !isPaused()
+                && (own == null
+                        || (own.configuration.contains(own.id())
+                                && own.core.raft().leader() != 0));
     }
 
     void membersChanged() {
@@ -128,64 +110,12 @@ final class Node extends Host implements TransientBootstrap.Effects {
             refreshDue = true;
             after(1, () -> {
                 refreshDue = false;
-                refresh();
+                life.refresh();
                 if (replica != null) {
                     replica.pilot.membersChanged();
                 }
             });
         }
-    }
-
-    /** Makes the next tick look at everything again. */
-    void changed() {
-        stale = true;
-        wantTick();
-    }
-
-    private void wantTick() {
-        if (!tickDue) {
-            tickDue = true;
-            after(TICK, this::tick);
-        }
-    }
-
-    private void tick() {
-        tickDue = false;
-        if (stale || sparesWait) {
-            refresh();
-        }
-        if (!ending) {
-            bootstrap.tick(now());
-        }
-        if (cluster == 0 || sparesWait) {
-            wantTick();
-        }
-    }
-
-    private void refresh() {
-        stale = false;
-        fleet = gossip.fleet();
-        List<DiscoveredNode> discovered = new ArrayList<>();
-        Set<String> endpoints = new LinkedHashSet<>(replica == null ? List.of() : List.of(pod.endpoint));
-        for (Fleet.Instance each : fleet.instances()) {
-            if (each.member().isLive()) {
-                discovered.add(new DiscoveredNode(each.name(), each.advertisement()));
-                if (each.holds(cluster)) {
-                    endpoints.add(each.advertisement().endpoint());
-                }
-            }
-        }
-        if (bootstrap instanceof TransientBootstrap own) {
-            own.members(fleet);
-        }
-        if (!ending) {
-            bootstrap.view(discovered, now());
-        }
-        if (replica != null) {
-            replica.addresses.forEach(each -> endpoints.add(each.endpoint()));
-        }
-        calls.endpoints(List.copyOf(endpoints));
-        keepSpares();
     }
 
     /** Returns the endpoint of the live member that advertises a replica; empty if none does. */
@@ -198,79 +128,6 @@ final class Node extends Host implements TransientBootstrap.Effects {
         return "";
     }
 
-    private void keepSpares() {
-        sparesWait = false;
-        Spare own = spare;
-        if (own == null || handover != null) {
-            return;
-        }
-        if (fleet.hasEnded(cluster)) {
-            note("starts over: its cluster has ended");
-            pod.known = 0;
-            identity = 0;
-            calls.clusterChanged();
-            startOver(new Standing.Empty(true));
-        } else if (own.core.look(fleet, now())) {
-            sparesWait = true;
-            wantTick();
-        }
-    }
-
-    void takeReplica(long of) {
-        long id = random.nextLong(1, Long.MAX_VALUE);
-        pod.reset(new Standing.Initialised(of, id));
-        enter(of, id, false);
-        bootstrap.initialised(of, id);
-    }
-
-    void giveUpReplica(Duration patience) {
-        note("gives its replica up");
-        handOver(patience).await(outcome -> {
-            if (!pod.stopping) {
-                handover = null;
-                leaves(Stage.STAYING);
-                if (outcome == Outcome.OUT) {
-                    world.tally().add(Count.REPLICAS_GIVEN_UP);
-                    startOver(new Standing.Empty(false));
-                }
-            }
-        });
-    }
-
-    private void startOver(Standing next) {
-        stopReplica();
-        pod.reset(next);
-        cluster = 0;
-        replicaId = 0;
-        spare = null;
-        bootstrap = newBootstrap();
-        bootstrap.start(now());
-        changed();
-    }
-
-    void stopReplica() {
-        if (replica != null) {
-            replica.running = false;
-            replica = null;
-        }
-    }
-
-    private void enter(long entered, long id, boolean restarted) {
-        note("enters cluster " + Judge.shown(entered) + (id == 0 ? "" : " with a replica"));
-        cluster = entered;
-        identity = entered;
-        pod.known = entered;
-        replicaId = id;
-        if (id != 0) {
-            replica = new Replica(this, entered, id);
-        }
-        if (plan.isTransient() && spare == null) {
-            spare = new Spare(this, entered);
-            spare.core.start(restarted);
-        }
-        changed();
-    }
-
     void asked(Calls client, Request request) {
         if (replica != null) {
             replica.asked(client, request);
@@ -280,14 +137,151 @@ final class Node extends Host implements TransientBootstrap.Effects {
         }
     }
 
-    /** Passes a result to the present bootstrap, after up to {@code mostNanos}. */
-    private void toBootstrap(long mostNanos, Runnable result) {
-        Bootstrap asker = bootstrap;
-        after(random.nextLong(mostNanos), () -> {
-            if (bootstrap == asker && !ending && stage != Stage.OUT) {
-                result.run();
+    /** SIGTERM: the handover begins, while the workers of the application end. */
+    void stop() {
+        note("is told to stop");
+        graceNanos = world.nowNanos();
+        run(() -> {
+            life.leave(Duration.ofNanos(GRACE * 4 / 5));
+            long workers = random.nextLong(random.nextInt(4) == 0 ? 2 * SECOND : 20 * MILLI);
+            after(
+                    workers,
+                    () -> life.awaitRelief(
+                            () -> graceNanos = world.nowNanos(),
+                            outcome -> after(random.nextLong(20 * MILLI), this::end)));
+        });
+        checkGrace();
+    }
+
+    /** The platform kills a process that a pause or its arbiter has held up. */
+    private void checkGrace() {
+        long left = graceNanos + GRACE - world.nowNanos();
+        if (running && left > 0) {
+            world.after(left, this::checkGrace);
+        } else if (running) {
+            Invariant.GRACE.require(wasHeldUpSince(graceNanos), () -> this + " still runs");
+            world.remove(pod);
+        }
+    }
+
+    /** Returns whether it was paused since then, or had trouble with its arbiter. */
+    boolean wasHeldUpSince(long nanos) {
+        return pausedUntilNanos > nanos || (arbiter != null && arbiter.troubleNanos > nanos);
+    }
+
+    private void end() {
+        life.stop();
+        life.end(bytes -> {}, () -> {}, () -> {
+            world.judge.closes(pod);
+            if (advertised != null) {
+                gossip.publish(advertised, MemberState.LEFT);
+            }
+            world.remove(pod);
+        });
+    }
+
+    /** A person runs {@code raft recover --force} at this node. */
+    void recover() {
+        ask(found -> {
+            Survey.Answer best = found.hasMajority() ? null : found.mostAdvanced().orElse(null);
+            if (best != null) {
+                send(best.endpoint(), chosen -> chosen.continueAlone(best.status()), () -> {});
             }
         });
+    }
+
+    private void continueAlone(GroupStatus chosen) {
+        if (replica == null || replica.id() != chosen.replica() || !life.whyNotRecover().isEmpty()) {
+            return;
+        }
+        note("is recovered by a person");
+        long next = ClusterIdLineage.successorOf(replica.cluster, random.nextLong());
+        isRecovering = true;
+        forgetCluster();
+        life.stopReplicas(() -> files.recover(next, () -> {
+            isRecovering = false;
+            life.changed();
+        }));
+    }
+
+    @Override
+    public long nowNanos() {
+        return now();
+    }
+
+    @Override
+    public long seed() {
+        return random.nextLong();
+    }
+
+    @Override
+    public void after(Duration delay, Runnable work) {
+        after(delay.toNanos(), work);
+    }
+
+    @Override
+    public void log(Level level, String line) {
+        note(line);
+    }
+
+    @Override
+    public MembershipView view() {
+        return gossip.view();
+    }
+
+    @Override
+    public Fleet fleet() {
+        return fleet;
+    }
+
+    @Override
+    public List<DiscoveredNode> discover() {
+        fleet = gossip.fleet();
+        List<DiscoveredNode> discovered = new ArrayList<>();
+        for (Fleet.Instance each : fleet.instances()) {
+            if (each.member().isLive()) {
+                discovered.add(new DiscoveredNode(each.name(), each.advertisement()));
+            }
+        }
+        return discovered;
+    }
+
+    @Override
+    public BootstrapSettings identity() {
+        return BootstrapSettings.of(pod.name, pod.endpoint, expect(), List.of());
+    }
+
+    @Override
+    public void locate(long cluster, List<DiscoveredNode> discovered) {
+        calls.endpoints(List.copyOf(replicasOf(cluster)));
+    }
+
+    private Set<String> replicasOf(long cluster) {
+        Set<String> endpoints = new LinkedHashSet<>(replica == null ? List.of() : List.of(pod.endpoint));
+        for (Fleet.Instance each : fleet.instances()) {
+            if (each.member().isLive() && each.holds(cluster)) {
+                endpoints.add(each.advertisement().endpoint());
+            }
+        }
+        if (replica != null) {
+            replica.addresses.forEach(each -> endpoints.add(each.endpoint()));
+        }
+        return endpoints;
+    }
+
+    @Override
+    public void lookUpSeeds(Consumer<List<Address>> then) {
+        List<Address> listed = world.seeds(world.nowNanos() - seedsLagNanos);
+        // An empty list counts as a failed look-up.
+        if (!listed.isEmpty()) {
+            after(random.nextLong(1 + plan.spreadNanos() / 100), () -> then.accept(listed));
+        }
+    }
+
+    @Override
+    public void advertise(NodeAdvertisement said) {
+        advertised = said;
+        gossip.publish(said, MemberState.ALIVE);
     }
 
     @Override
@@ -296,191 +290,98 @@ final class Node extends Host implements TransientBootstrap.Effects {
                 endpoint,
                 other -> {
                     world.message(() -> other + " gets " + message);
-                    if (!other.ending && other.stage != Stage.OUT) {
-                        other.bootstrap.receive(message, now());
-                    }
+                    other.life.receive(message);
                 },
                 () -> {});
     }
 
     @Override
-    public void storeAcceptance(Acceptance acceptance) {
-        note("accepts cluster " + Judge.shown(acceptance.clusterId()) + " of " + acceptance.proposer());
-        pod.reset(new Standing.Accepted(acceptance));
-        toBootstrap(1, () -> bootstrap.acceptanceStored(now()));
-        world.moment(this, Count.FAULTS_IN_FOUNDING);
+    public LocalReplicas newReplicas(Permit permit) {
+        return new Hosted(this, permit);
     }
 
     @Override
-    public void lookUpSeeds() {
-        List<Address> listed = world.seeds(now() - seedsLagNanos);
-        // An empty list counts as a failed look-up.
-        if (!listed.isEmpty()) {
-            toBootstrap(1 + plan.spreadNanos() / 100, () -> ((TransientBootstrap) bootstrap).listed(listed, now()));
-        }
+    public void identify(long cluster) {
+        identity = cluster;
     }
 
     @Override
-    public void prepare(long request) {
-        Acceptance.Origin origin = world.backups.origin(world.wallMicros());
-        toBootstrap(50 * MILLI, () -> ((TransientBootstrap) bootstrap).prepared(request, origin, now()));
+    public void joined(long cluster, long id) {
+        note("enters cluster " + Judge.shown(cluster) + (id == 0 ? "" : " with a replica"));
+        pod.known = cluster;
     }
 
     @Override
-    public void found(Acceptance acceptance) {
-        Acceptance.Origin origin = acceptance.origin();
-        long id = acceptance.replicaOf(pod.name);
-        pod.reset(new Standing.Accepted(acceptance));
-        world.moment(this, Count.FAULTS_IN_FOUNDING);
-        toBootstrap(origin == null ? 1 : 100 * MILLI, () -> {
-            InitialSnapshot first = origin == null
-                    ? new InitialSnapshot(
-                            new SnapshotMeta(1, 1, Configuration.of(acceptance.replicaIds())),
-                            GroupReplica.initialSnapshot(acceptance.replicas()))
-                    : world.backups.found(acceptance, origin);
-            pod.disk.log().found(first.meta(), Contents.read(first.content()));
-            pod.standing = new Standing.Initialised(acceptance.clusterId(), id);
-            world.judge.founded(acceptance, first.meta());
-            enter(acceptance.clusterId(), id, false);
-            bootstrap.initialised(acceptance.clusterId(), id);
-            world.moment(this, Count.FAULTS_IN_FOUNDING);
-        });
+    public void left() {
+        world.message(() -> this + " stops its replicas");
     }
 
     @Override
-    public void join(long joined, List<String> endpoints) {
-        toBootstrap(1, () -> {
-            if (cluster == 0 && plan.isTransient()) {
-                pod.reset(new Standing.Empty(false));
-                enter(joined, 0, false);
-                bootstrap.initialised(joined, 0);
-            } else if (cluster == 0) {
-                takeReplica(joined);
-            }
-        });
+    public void forgetCluster() {
+        pod.known = 0;
+        identity = 0;
+        survey = new Survey(List.of());
+        calls.clusterChanged();
     }
 
     @Override
-    public void present(NodeAdvertisement given) {
-        presented = given;
-        leaves(stage);
+    public void rejoins(String why) {
+        world.broke(new Violation(Invariant.SOUND, this + " rejoins: " + why));
     }
 
     @Override
     public void waiting(String why) {
-        world.message(() -> this + " waits: " + why);
-    }
-
-    /** Advertises how far the node has come. */
-    void leaves(Stage reached) {
-        stage = reached;
-        NodeAdvertisement said = Objects.requireNonNull(presented).at(stage);
-        if (!said.equals(advertised)) {
-            advertised = said;
-            gossip.publish(said, MemberState.ALIVE);
+        if (!why.equals(waiting) && !why.isEmpty() && world.isNoted()) {
+            note("waits: " + why);
         }
-        changed();
+        waiting = why;
     }
 
-    private Leaving handOver(Duration patience) {
-        if (handover != null) {
-            handover.core.end();
-        }
-        Leaving begun = new Leaving(this, patience);
-        handover = begun;
-        world.judge.leaves(pod);
-        begun.core.begin(now());
-        world.moment(this, Count.FAULTS_IN_HANDOVER);
-        return begun;
+    @Override
+    public void failed(String why) {
+        world.broke(new Violation(Invariant.SOUND, this + " fails: " + why));
     }
 
-    /** SIGTERM: the handover begins, while the workers of the application end. */
-    void stop() {
-        note("is told to stop");
-        Leaving begun = handOver(Duration.ofNanos(GRACE * 4 / 5));
-        long workers = random.nextLong(random.nextInt(4) == 0 ? 2 * DeployPlan.SECOND : 20 * MILLI);
-        after(workers, () -> begun.await(outcome -> after(random.nextLong(20 * MILLI), () -> end(outcome))));
-        checkGrace(begun);
+    @Override
+    public boolean isRecovering() {
+        return isRecovering;
     }
 
-    private void checkGrace(Leaving begun) {
-        long left = begun.sinceNanos + GRACE - now();
-        Invariant.GRACE.require(left > 0, () -> this + " still runs");
-        after(left, () -> checkGrace(begun));
+    @Override
+    public Survey survey() {
+        return survey;
     }
 
-    private void end(Outcome outcome) {
-        ending = true;
-        Replica own = replica;
-        if (own != null && outcome == Outcome.LAST) {
-            endCluster(own);
-        } else if (own != null && world.hasBackups()) {
-            rescue(own);
-        } else {
-            retire();
-        }
-    }
-
-    private void retire() {
-        if (replica != null) {
-            replica.input(GroupReplica::retire);
-        }
-        close(now() + DeployPlan.SECOND);
-    }
-
-    /** A replica that was not relieved writes an ordinary backup. */
-    private void rescue(Replica own) {
-        FrozenGroup last;
-        try {
-            last = own.core.freeze();
-        } catch (IllegalStateException incomplete) {
-            retire();
-            return;
-        }
-        stopReplica();
-        world.backups.save(cluster, last);
-        world.judge.backedUp(cluster, last.version());
-        close(now());
-    }
-
-    private void endCluster(Replica own) {
-        FrozenGroup last;
-        try {
-            last = own.core.seal();
-        } catch (IllegalStateException refused) {
-            note("writes no final backup: " + refused.getMessage());
-            retire();
-            return;
-        }
-        note("ends its cluster");
-        world.judge.sealed(pod);
-        world.moment(this, Count.FAULTS_IN_HANDOVER);
-        // The groups of applications are collected meanwhile.
-        after(random.nextLong(100 * MILLI), () -> {
-            stopReplica();
-            String file = world.hasBackups() ? world.backups.save(cluster, last) : "";
-            world.judge.backedUp(cluster, Long.MAX_VALUE);
-            after(random.nextLong(20 * MILLI), () -> {
-                pod.reset(new Standing.Empty(true));
-                world.judge.ended(cluster);
-                after(random.nextLong(20 * MILLI), () -> {
-                    world.backups.markFinal(file);
-                    leaves(Stage.ENDED);
-                    close(now());
-                });
+    @Override
+    public void surveyAgain() {
+        if (!isSurveying) {
+            isSurveying = true;
+            ask(found -> {
+                isSurveying = false;
+                survey = found;
             });
-        });
+        }
     }
 
-    /** Waits until another replica leads, then leaves the membership. */
-    private void close(long untilNanos) {
-        if (replica != null && replica.pilot.leads() && replica.addresses.size() > 1 && now() < untilNanos) {
-            after(10 * MILLI, () -> close(untilNanos));
-            return;
+    /** Asks the replicas of its cluster for their status. */
+    private void ask(Consumer<Survey> then) {
+        long cluster = pod.known;
+        Set<String> open = replicasOf(cluster);
+        List<Survey.Answer> answers = new ArrayList<>();
+        if (open.isEmpty()) {
+            after(0, () -> then.accept(new Survey(answers)));
         }
-        world.judge.closes(pod);
-        gossip.publish(Objects.requireNonNull(advertised), MemberState.LEFT);
-        world.remove(pod);
+        for (String endpoint : List.copyOf(open)) {
+            calls.askAt(endpoint, Request.DescribeGroup::new, SECOND, response -> {
+                if (response instanceof Response.Group group && group.status().clusterId() == cluster) {
+                    answers.add(new Survey.Answer(endpoint, group.status()));
+                }
+                open.remove(endpoint);
+                if (open.isEmpty()) {
+                    then.accept(new Survey(cluster == pod.known ? answers : List.of()));
+                }
+            });
+        }
     }
 
     @Override

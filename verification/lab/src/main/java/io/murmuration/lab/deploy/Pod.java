@@ -1,11 +1,13 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.raft.Ready.StorageAppend;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.lab.raft.VirtualDisk;
 import io.murmuration.lab.simulation.Simulation;
 import io.murmuration.membership.member.Address;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,12 @@ final class Pod implements VirtualDisk.Owner {
     final long startNanos;
     long goneNanos = Long.MAX_VALUE;
 
+    /** Since when the seeds do not list it, although it runs. */
+    long unlistedNanos = Long.MAX_VALUE;
+
+    /** The replicas whose logs it has deleted or replaced, each with its cluster. */
+    final List<Standing> formers = new ArrayList<>();
+
     /** Whether it was told to stop. */
     boolean stopping;
 
@@ -32,6 +40,9 @@ final class Pod implements VirtualDisk.Owner {
 
     Standing standing = new Standing.Empty(true);
     VirtualDisk disk;
+
+    @Nullable
+    GenerationNote note;
 
     @Nullable
     Node node;
@@ -58,6 +69,11 @@ final class Pod implements VirtualDisk.Owner {
         return goneNanos == Long.MAX_VALUE;
     }
 
+    /** Returns whether the platform counts on it. */
+    boolean stays() {
+        return exists() && !stopping && unlistedNanos == Long.MAX_VALUE;
+    }
+
     boolean isReady() {
         return node != null && node.isReady();
     }
@@ -66,7 +82,9 @@ final class Pod implements VirtualDisk.Owner {
     void reset(Standing next) {
         disk.crash(VirtualDisk.Loss.UNSYNCED);
         disk = new VirtualDisk(simulation, this, random.split(), pace);
+        formers.add(standing);
         standing = next;
+        note = null;
     }
 
     @Override
@@ -90,7 +108,7 @@ final class Pod implements VirtualDisk.Owner {
 
     @Override
     public long sleepsUntil() {
-        return 0;
+        return node == null ? 0 : node.pausedUntilNanos;
     }
 
     @Override

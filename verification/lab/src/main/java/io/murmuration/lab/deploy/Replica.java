@@ -9,11 +9,11 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.WatchService;
-import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupEffects;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.RaftMessage;
@@ -55,6 +55,7 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
     boolean running = true;
 
     private final Node node;
+    private final Hosted hosted;
     private final VirtualDisk disk;
     private final SnapshotMover mover;
     private final List<Calls> connections = new ArrayList<>();
@@ -64,8 +65,9 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
     private boolean turnDue;
     private long ticks;
 
-    Replica(Node node, long cluster, long id) {
+    Replica(Node node, Hosted hosted, long cluster, long id) {
         this.node = node;
+        this.hosted = hosted;
         this.cluster = cluster;
         disk = node.pod.disk;
         self = new ReplicaAddress(id, node.pod.name, node.pod.endpoint);
@@ -82,14 +84,15 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
         StoreCalls calls = new StoreCalls(node.calls, () -> running);
         pilot = new AutopilotCore(
                 this, node.world.plan().goal(), new AutopilotCore.Group(true, cluster, self.endpoint(), calls));
+        core.obey(hosted.permit);
         core.start(node.random.nextLong(), node.now());
         after(0, this::tick);
     }
 
     /** Runs work later, unless the replica has stopped. */
     void after(long nanos, Runnable work) {
-        node.world.after(nanos, () -> {
-            if (running && node.running) {
+        node.after(nanos, () -> {
+            if (running) {
                 work.run();
             }
         });
@@ -103,12 +106,13 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
         if (++ticks % PILOT_TICKS == 0) {
             pilot.tick(node.now());
         }
-        if (ticks % BACKUP_TICKS == 0 && node.world.hasBackups() && pilot.leads() && !node.isEnding()) {
-            FrozenGroup frozen = core.freeze();
-            node.world.backups.save(cluster, frozen);
-            node.world.judge.backedUp(cluster, frozen.version());
+        if (ticks % BACKUP_TICKS == 0
+                && node.arbiter != null
+                && pilot.leads()
+                && node.life.state() != NodeLife.State.STOPPED) {
+            node.arbiter.backUp(this);
         }
-        if (ticks % 2 == 1 && node.stays() && admission.tick()) {
+        if (ticks % 2 == 1 && !hosted.leaves && admission.tick()) {
             node.calls.ask(
                     id -> new Request.AddReplica(id, self),
                     2 * DeployPlan.SECOND,
@@ -199,10 +203,10 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
 
     @Override
     public void respond(long origin, Response response) {
-        if (response instanceof Response.Done) {
-            node.world.judge.answers(cluster);
-        }
         Calls client = connections.get((int) origin);
+        if (response instanceof Response.Done && client.host.place < Deployment.CLIENTS) {
+            node.world.judge.answers(node, cluster);
+        }
         node.transmit(client.host.place, () -> client.answered(self.endpoint(), cluster, response));
     }
 
@@ -264,7 +268,7 @@ final class Replica implements GroupEffects, SnapshotMover.Peer, AutopilotCore.N
         } else if (event instanceof GroupEvent.LeaderChanged changed && changed.ready()) {
             node.note("leads in term " + changed.term());
         }
-        node.changed();
+        after(0, node.life::replicasChanged);
         pilot.published(event);
     }
 

@@ -46,7 +46,7 @@ final class Writer extends Host {
 
     void read(Runnable then) {
         calls.endpoints(world.replicaEndpoints());
-        long began = now();
+        long began = world.nowNanos();
         calls.read(ALL, DEADLINE, response -> {
             if (response instanceof Response.Done done) {
                 world.judge.read(

@@ -14,14 +14,14 @@ import io.murmuration.consensus.store.Store;
 import java.util.List;
 
 /** The store from which a new cluster continues. It is empty until a backup is read. */
-final class FormerStore {
+public final class FormerStore {
 
     /**
      * The store of the new cluster. Sessions have ended.
      *
      * @param revision with which it continues
      */
-    record Continued(InitialSnapshot snapshot, long revision) {}
+    public record Continued(InitialSnapshot snapshot, long revision) {}
 
     private final SessionTable sessions = new SessionTable();
     private final Store store = new Store(sessions);
@@ -48,7 +48,8 @@ final class FormerStore {
         return continued(replay, store, term, voters, succession);
     }
 
-    static Continued continued(
+    /** Returns the store of a cluster with these voters that continues a replayed log. */
+    public static Continued continued(
             GroupReplay replay, Store store, long term, List<ReplicaAddress> voters, RevisionContinuation succession) {
         FormerLeases.await(store, replay.end(), replay.leases(), replay::ttlNanos);
         Store.Anew anew = store.beginAnew(replay.end(), replay.sessions(), replay::ttlNanos, succession);

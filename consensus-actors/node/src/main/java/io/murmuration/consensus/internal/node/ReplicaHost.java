@@ -24,8 +24,10 @@ import io.murmuration.consensus.exchange.WatchService;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.internal.backup.BackupFolder;
-import io.murmuration.consensus.internal.backup.TransientBackups;
+import io.murmuration.consensus.internal.backup.BackupPlace;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
@@ -53,7 +55,6 @@ import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.watch.WatchHub;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
-import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.member.MembershipEvent;
@@ -72,7 +73,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import io.murmuration.consensus.group.ReplicaFacts;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,7 +82,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaHost {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
-    static final Duration HAND_OVER = Duration.ofSeconds(1);
+    private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
     private static final String NO_REPLICA = "this node has no replica: ";
 
@@ -97,7 +97,8 @@ final class ReplicaHost {
     private final GroupLogs logs;
     private final Transport transport;
     private final String node;
-    private final @Nullable ArbiterClient arbiter;
+    private final Permit permit;
+    private final @Nullable BackupPlace inArbiter;
     private final Consumer<CoordinationEvent> publish;
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
     /** The groups of applications that are to run here, started or not. */
@@ -138,7 +139,7 @@ final class ReplicaHost {
      * What all replicas of a node share.
      *
      * @param node its name
-     * @param arbiter null if it has none
+     * @param inArbiter where its backups go; null if it has no arbiter
      */
     record Home(
             CoordinationSettings settings,
@@ -147,7 +148,8 @@ final class ReplicaHost {
             NodeDirectory directory,
             Transport transport,
             String node,
-            @Nullable ArbiterClient arbiter) {}
+            Permit permit,
+            @Nullable BackupPlace inArbiter) {}
 
     ReplicaHost(ActorContext<CoordinationActor.Command> context, Home home, Consumer<CoordinationEvent> publish) {
         this.context = context;
@@ -158,7 +160,8 @@ final class ReplicaHost {
         directory = home.directory();
         transport = home.transport();
         node = home.node();
-        arbiter = home.arbiter();
+        permit = home.permit();
+        inArbiter = home.inArbiter();
         decommissionRequests = new DecommissionRequests(context.getSelf(), transport);
         LogSettings log = settings.log();
         logs = new GroupLogs(directory, directory.isInHeap() ? log.inHeap() : log);
@@ -241,7 +244,7 @@ final class ReplicaHost {
         BackupActor.Parts parts = new BackupActor.Parts(
                 every,
                 settings.isTransient() ? settings.shutdown().timeout() : Duration.ZERO,
-                arbiter != null ? arbiter.backups() : new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
+                inArbiter != null ? inArbiter : new BackupFolder(Path.of(wanted.dir()), clusterId, wanted.keep()),
                 () -> BackupCollector.ask(new Kv(storeCalls()), self::tell, timing),
                 timing,
                 store,
@@ -322,8 +325,8 @@ final class ReplicaHost {
                 "group-" + name,
                 OwnDispatcher.mailboxOn(DispatcherSelector.sameAsParent()));
         context.watchWith(actor, new ActorStopped(name));
-        if (arbiter != null) {
-            actor.tell(new RaftActor.Obey(arbiter));
+        if (inArbiter != null) {
+            actor.tell(new RaftActor.Obey(permit));
         }
         HostedReplica each = new HostedReplica(name, opened.replicated(), replica, actor);
         replicas.put(GroupId.of(name), each);
@@ -634,10 +637,6 @@ final class ReplicaHost {
         return replicaId != 0 && !made;
     }
 
-    boolean hasBackups() {
-        return arbiter != null;
-    }
-
     /** Returns the replica of a group; null if none runs here. */
     @Nullable
     HostedReplica hosted(String group) {
@@ -674,9 +673,9 @@ final class ReplicaHost {
     }
 
     /** Stops the replica of the store, which was removed for good. Its clients go to others. */
-    void release(HostedReplica store) {
+    void release() {
         released = true;
-        store.actor.tell(RaftActor.Wake.CLOSE);
+        tellStore(RaftActor.Wake.CLOSE);
     }
 
     /** Returns why the heap of this process cannot hold that store; empty if it can. */
@@ -735,10 +734,6 @@ final class ReplicaHost {
         }
     }
 
-    long nowNanos() {
-        return Surroundings.of(context.getSystem()).nowNanos();
-    }
-
     /** Answers a request on a node that hosts no replicas. */
     static void answerWithoutReplicas(ReplicaHostCommand command) {
         if (command instanceof Decommission.Request request) {
@@ -769,11 +764,13 @@ final class ReplicaHost {
         return store == null || whenStopped != null ? "" : store.outdated;
     }
 
-    /**
-     * Stops all replicas immediately, then calls {@code then}. Returns the groups of applications
-     * that were to run here.
-     */
-    List<Replicated<?, ?>> abandon(Runnable then) {
+    /** Returns the groups of applications that are to run here, started or not. */
+    List<Replicated<?, ?>> wantedGroups() {
+        return List.copyOf(wantedGroups.values());
+    }
+
+    /** Stops all replicas immediately, then calls {@code then}. */
+    void abandon(Runnable then) {
         whenStopped = then;
         closing = true;
         abandoned = true;
@@ -782,7 +779,6 @@ final class ReplicaHost {
         }
         replicas.values().forEach(each -> context.stop(each.actor));
         endIfEmpty();
-        return List.copyOf(wantedGroups.values());
     }
 
     private ActorRef<CoordinationActor.Command> node() {
@@ -881,12 +877,15 @@ final class ReplicaHost {
         replicas.values().forEach(each -> each.actor.tell(command));
     }
 
-    /** Returns the facts of the replicas, the store's first; none unless that takes part. */
+    /**
+     * Returns the facts of the replicas, the store's first; none unless that has taken part. Groups of
+     * applications may still need a take-over after the store was released.
+     */
     CompletionStage<List<ReplicaFacts>> inspect() {
-        HostedReplica store = hosted(Coordination.STORE);
         List<CompletableFuture<ReplicaFacts>> answers = new ArrayList<>();
-        if (store != null && store.active && isRunning()) {
-            for (HostedReplica each : Stream.concat(Stream.of(store), groupsOfApplications().stream())
+        if ((isActive() || released) && isRunning()) {
+            for (HostedReplica each : Stream.concat(
+                            Stream.ofNullable(hosted(Coordination.STORE)), groupsOfApplications().stream())
                     .toList()) {
                 CompletableFuture<ReplicaFacts> answer = new CompletableFuture<>();
                 answers.add(answer);

@@ -6,14 +6,13 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.node.CoordinationActor.SessionsEnded;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shuts consensus down on one node: ends its sessions while a leader can confirm that, transfers
- * leadership, then closes the transport and the directory. Each step has a deadline.
+ * The first and the last step in which consensus shuts down on one node. Its sessions end while a
+ * leader can confirm that, and within a deadline.
  */
 final class ShutdownSequence {
 
@@ -49,22 +48,9 @@ final class ShutdownSequence {
         return released == null ? "not ended: " + failure : released.done() + " of " + released.all() + " ended";
     }
 
-    /** Transfers leadership to other nodes, closes {@code resources} and replies. */
-    static void handOver(
-            ActorContext<CoordinationActor.Command> context,
-            SessionsEnded sessions,
-            @Nullable ReplicaHost replicaHost,
-            List<Runnable> resources) {
-        LOG.debug("transferring leadership: within={}", ReplicaHost.HAND_OVER);
-        Runnable end = () -> {
-            resources.forEach(Runnable::run);
-            LOG.info("consensus stopped: sessions={}", sessions.outcome());
-            sessions.stop().replyTo().tell(Done.getInstance());
-        };
-        if (replicaHost == null) {
-            end.run();
-        } else {
-            replicaHost.stop(end);
-        }
+    /** Replies that everything is closed. */
+    static void reply(SessionsEnded sessions) {
+        LOG.info("consensus stopped: sessions={}", sessions.outcome());
+        sessions.stop().replyTo().tell(Done.getInstance());
     }
 }

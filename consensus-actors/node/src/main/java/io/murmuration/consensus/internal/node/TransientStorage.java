@@ -7,7 +7,6 @@ import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
 import io.murmuration.consensus.bootstrap.Arbitration.Claim;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
-import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -15,6 +14,7 @@ import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.internal.backup.TransientFounding;
+import io.murmuration.consensus.life.NodeFiles.Built;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -38,14 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TransientStorage {
 
-    /**
-     * A cluster that was built for a claim.
-     *
-     * @param backup from which it continues; null for a replica or an empty store
-     * @param loss where it comes from, if it may lack acknowledged writes; else empty
-     */
-    record Built(@Nullable Saved backup, String loss) {}
-
     private static final Logger LOG = LoggerFactory.getLogger(TransientStorage.class);
 
     private final NodeDirectory directory;
@@ -63,6 +55,11 @@ final class TransientStorage {
         log = directory.isInHeap() ? settings.log().inHeap() : settings.log();
         mostBytes = settings.heap().ofReplica(true, directory.isInHeap()).mostBytes();
         ofSettings = settings.quietTimes();
+    }
+
+    /** Returns where the directory is, for messages. */
+    String place() {
+        return directory.place();
     }
 
     /** Makes this an empty node. A replica may have more than any backup, so it is not deleted. */
@@ -169,7 +166,7 @@ final class TransientStorage {
                 wallMicros,
                 found.map(Best::name).orElse(""),
                 found.filter(Best::isFinal).isPresent());
-        boolean isFirst = found.isEmpty() && (former == null || (former.isWhole() && former.backup() == null));
+        boolean isFirst = found.isEmpty() && claim.mayBeginEmpty();
         Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
         setAside("This node has no more than the newest backup, from which it continues");
         accept(alone);

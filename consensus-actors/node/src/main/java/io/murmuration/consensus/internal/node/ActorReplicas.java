@@ -1,0 +1,189 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.autopilot.HandoverCore;
+import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.life.LocalReplicas;
+import io.murmuration.consensus.log.DamagedLogException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link ReplicaHost}, for the life of its node. Only the node's actor uses it.
+ *
+ * @param arbiter null if the node has none
+ * @param gone runs when the replicas were abandoned, and have stopped
+ */
+record ActorReplicas(CoordinationActor node, ReplicaHost hosts, @Nullable ArbiterClient arbiter, Runnable gone)
+        implements LocalReplicas {
+
+    @Override
+    public void found(Acceptance acceptance, long replica) {
+        hosts.found(acceptance, replica);
+    }
+
+    @Override
+    public void join(long cluster, long replica) {
+        hosts.join(cluster, replica);
+    }
+
+    @Override
+    public void founded() {
+        hosts.founded();
+    }
+
+    @Override
+    public String begin(long cluster, long replica) {
+        try {
+            hosts.begin(cluster, replica);
+        } catch (DamagedLogException damaged) {
+            return String.valueOf(damaged.getMessage());
+        }
+        node.pendingGroups.forEach(hosts::host);
+        node.pendingGroups.clear();
+        return "";
+    }
+
+    private HandoverCore.Replica of(HostedReplica each) {
+        ActorCalls calls = new ActorCalls(hosts.calls(Coordination.STORE), hosts.calls(each.name), node);
+        return new HandoverCore.Replica(each.name, each::own, calls);
+    }
+
+    @Override
+    public HandoverCore.@Nullable Replica store() {
+        HostedReplica store = hosts.hosted(Coordination.STORE);
+        return store == null ? null : of(store);
+    }
+
+    @Override
+    public List<HandoverCore.Replica> others() {
+        return hosts.groupsOfApplications().stream().map(this::of).toList();
+    }
+
+    @Override
+    public boolean hasBegun() {
+        return hosts.replicaId() != 0;
+    }
+
+    @Override
+    public boolean hasLostStore() {
+        return hosts.hasLostStore();
+    }
+
+    @Override
+    public boolean hasArbiter() {
+        return arbiter != null;
+    }
+
+    @Override
+    public void releaseStore() {
+        hosts.release();
+    }
+
+    @Override
+    public boolean isActive() {
+        return hosts.isActive();
+    }
+
+    @Override
+    public boolean isRestarted() {
+        return hosts.isRestarted();
+    }
+
+    @Override
+    public boolean isOutOfOrder() {
+        return hosts.isDecommissioning() || hosts.hasFailed();
+    }
+
+    @Override
+    public boolean isOutgrown() {
+        return hosts.isOutgrown();
+    }
+
+    @Override
+    public String outdated() {
+        return hosts.outdated();
+    }
+
+    /** A node with a port for clients of ZooKeeper always has a replica. */
+    @Override
+    public boolean isWanted() {
+        return hosts.tree().isWanted();
+    }
+
+    @Override
+    public void askWhetherStoreFits(Consumer<@Nullable String> then) {
+        new Kv(hosts.calls(Coordination.STORE))
+                .status()
+                .whenComplete((status, failure) ->
+                        node.execute(() -> then.accept(status == null ? null : hosts.whyNotHeld(status))));
+    }
+
+    @Override
+    public void setLeaving(boolean leaves) {
+        hosts.setLeaving(leaves);
+    }
+
+    @Override
+    public void inspect(Consumer<List<ReplicaFacts>> then) {
+        hosts.inspect().thenAcceptAsync(then, node);
+    }
+
+    @Override
+    public void seal(String group) {
+        tell(group, new RaftActor.Seal());
+    }
+
+    @Override
+    public void takeOver(String group, long term) {
+        tell(group, new RaftActor.TakeOver(term));
+    }
+
+    private void tell(String group, RaftActor.Command command) {
+        HostedReplica replica = hosts.hosted(group);
+        if (replica != null) {
+            replica.actor.tell(command);
+        }
+    }
+
+    @Override
+    public void permitted() {
+        hosts.tellAll(new RaftActor.Permitted());
+    }
+
+    @Override
+    public void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused) {
+        CompletableFuture<Backup> frozen = new CompletableFuture<>();
+        hosts.on(new ReplicaHostCommand.Freeze(frozen, isLast, isLast));
+        CompletionStage<Backup> result = frozen;
+        result.whenComplete((last, failure) -> node.execute(() -> {
+            if (last == null) {
+                refused.accept(String.valueOf(failure.getMessage()));
+            } else {
+                then.accept((isFinal, progress, saved) ->
+                        Objects.requireNonNull(arbiter).saveLast(last, isFinal, progress, saved));
+            }
+        }));
+    }
+
+    @Override
+    public void abandon(Runnable then) {
+        node.pendingGroups.addAll(hosts.wantedGroups());
+        hosts.abandon(() -> {
+            gone.run();
+            then.run();
+        });
+    }
+
+    @Override
+    public void retire(Runnable then) {
+        hosts.stop(then);
+    }
+}

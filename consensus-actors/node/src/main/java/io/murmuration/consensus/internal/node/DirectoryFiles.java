@@ -1,0 +1,111 @@
+package io.murmuration.consensus.internal.node;
+
+import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.Acceptance.Origin;
+import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.GenerationNote;
+import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.life.NodeFiles;
+import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.machine.FeatureLevel;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory of a node, for its life. Long work runs on another thread.
+ *
+ * @param storage does that work
+ * @param endpoint of the node
+ */
+record DirectoryFiles(CoordinationActor node, NodeDirectory directory, TransientStorage storage, String endpoint)
+        implements NodeFiles {
+
+    @Override
+    public Standing standing() {
+        return directory.standing();
+    }
+
+    @Override
+    public @Nullable GenerationNote note() {
+        return directory.note();
+    }
+
+    @Override
+    public void note(@Nullable GenerationNote note) {
+        directory.note(note);
+    }
+
+    @Override
+    public long crashedHolder() {
+        return directory.crashedHolder();
+    }
+
+    @Override
+    public boolean isHalfReplaced() {
+        return directory.isHalfReplaced();
+    }
+
+    @Override
+    public boolean isFull(Exception error) {
+        return FileErrors.isFull(error);
+    }
+
+    @Override
+    public void accept(Acceptance acceptance) {
+        if (node.settings.isTransient()) {
+            storage.accept(acceptance);
+        } else {
+            directory.storeAcceptance(acceptance);
+        }
+    }
+
+    @Override
+    public void prepare(Consumer<Origin> then, Consumer<Exception> failed) {
+        long wallMicros = node.runtime.wallMicros().getAsLong();
+        node.aside(() -> storage.origin(wallMicros), then, failed);
+    }
+
+    @Override
+    public void found(Acceptance acceptance, Runnable then, Consumer<Exception> failed) {
+        String name = node.membership.self().name();
+        node.aside(
+                () -> {
+                    storage.found(acceptance, name);
+                    return then;
+                },
+                Runnable::run,
+                failed);
+    }
+
+    @Override
+    public void build(Claim claim, Consumer<Built> then, Consumer<Exception> failed) {
+        long replica = new SplittableRandom(node.runtime.seeds().getAsLong()).nextLong(1, Long.MAX_VALUE);
+        ReplicaAddress self = new ReplicaAddress(replica, node.membership.self().name(), endpoint, FeatureLevel.NEWEST);
+        long wallMicros = node.runtime.wallMicros().getAsLong();
+        node.aside(() -> storage.build(claim, self, wallMicros), then, failed);
+    }
+
+    @Override
+    public void becomeClient() {
+        directory.becomeClient();
+    }
+
+    @Override
+    public void setAside(String why) {
+        storage.setAside(why);
+    }
+
+    @Override
+    public String setAsideAndRejoin(String why) {
+        directory.setAside(why);
+        return directory.setAsideBecause();
+    }
+
+    @Override
+    public void discard() {
+        storage.discard();
+    }
+}

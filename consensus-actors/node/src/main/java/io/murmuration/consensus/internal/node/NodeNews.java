@@ -1,0 +1,126 @@
+package io.murmuration.consensus.internal.node;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.CoordinationEvent.Joined;
+import io.murmuration.consensus.CoordinationEvent.Stopped;
+import io.murmuration.consensus.CoordinationEvent.Waiting;
+import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.recovery.NodeRecovery;
+import io.murmuration.membership.Surroundings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Tells log, listeners and client what has become of a node. Only the node's actor uses it. */
+final class NodeNews {
+
+    final NodeListeners listeners = new NodeListeners();
+    final EventLog log;
+
+    private final Logger logger;
+    private final ActorSystem<?> system;
+    private final ActorRef<ClientActor.Command> client;
+    private final NodeRecovery recovery;
+    private final List<CompletableFuture<Joined>> waitingForStart = new ArrayList<>();
+    private @Nullable Joined joined;
+    private String failure = "";
+    private String waitingFor = "";
+    private List<String> endpoints = List.of();
+
+    NodeNews(Logger logger, ActorSystem<?> system, ActorRef<ClientActor.Command> client, NodeRecovery recovery) {
+        this.logger = logger;
+        this.system = system;
+        this.client = client;
+        this.recovery = recovery;
+        log = new EventLog(logger);
+    }
+
+    /** Returns the node's place in its cluster; null while it has none. */
+    @Nullable
+    Joined joined() {
+        return joined;
+    }
+
+    boolean hasFailed() {
+        return !failure.isEmpty();
+    }
+
+    /** Completes {@code outcome} when the node has joined or failed. */
+    void awaitStart(CompletableFuture<Joined> outcome) {
+        if (joined != null) {
+            outcome.complete(joined);
+        } else if (hasFailed()) {
+            outcome.completeExceptionally(new IllegalStateException(failure));
+        } else {
+            waitingForStart.add(outcome);
+        }
+    }
+
+    void listen(ListenerQueue listener, @Nullable ReplicaHost hosts) {
+        listeners.add(listener, joined, waitingFor, hosts);
+    }
+
+    /** @param mayWaitOn whether the node may have a reason not to be ready yet */
+    void join(Joined outcome, boolean mayWaitOn) {
+        joined = outcome;
+        log.joined(waitingFor);
+        logger.info(
+                "joined: cluster={} replica={}",
+                Long.toHexString(outcome.clusterId()),
+                Long.toHexString(outcome.replicaId()));
+        publish(outcome);
+        if (mayWaitOn && !waitingFor.isEmpty()) {
+            // Listeners take Joined for the end of all waiting.
+            publish(new Waiting(waitingFor));
+        }
+        waitingForStart.forEach(each -> each.complete(outcome));
+        waitingForStart.clear();
+    }
+
+    void left() {
+        joined = null;
+    }
+
+    /** Sets why the node is not ready. Returns whether that is news. */
+    boolean waiting(String why) {
+        if (why.equals(waitingFor)) {
+            return false;
+        }
+        waitingFor = why;
+        log.waiting(why, Surroundings.of(system).nowNanos());
+        client.tell(new ClientActor.Waiting(why));
+        publish(new Waiting(why));
+        return true;
+    }
+
+    void fail(String why) {
+        failure = why;
+        publish(new Stopped(why));
+        waitingForStart.forEach(each -> each.completeExceptionally(new IllegalStateException(why)));
+        waitingForStart.clear();
+    }
+
+    /** What has made the node fail holds no longer. */
+    void beginAgain() {
+        failure = "";
+    }
+
+    /** Tells the client where replicas may be found. */
+    void endpoints(List<String> known) {
+        if (!known.equals(endpoints)) {
+            endpoints = known;
+            client.tell(new ClientActor.Endpoints(known));
+        }
+    }
+
+    void publish(CoordinationEvent event) {
+        log.add(event);
+        recovery.published(event);
+        LocalTree.get(system).told(event);
+        listeners.tell(event);
+    }
+}

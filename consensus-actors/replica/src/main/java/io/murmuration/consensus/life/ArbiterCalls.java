@@ -1,0 +1,55 @@
+package io.murmuration.consensus.life;
+
+import io.murmuration.consensus.bootstrap.Arbitration;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of a node to its arbiter. Each gets one answer, later, on the node's thread. */
+public interface ArbiterCalls {
+
+    /** Takes the answers. */
+    interface Answers {
+
+        /**
+         * The arbiter has this record, or none.
+         *
+         * @param isOver whether a list of an earlier release says that the files are outdated
+         */
+        void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver);
+
+        /** The swap is done, with this version; or refused, with none. */
+        void swapped(@Nullable String version);
+
+        void tested();
+
+        /** The call has failed. A swap may still land. */
+        void failed(String why);
+
+        /** The arbiter has failed its test. */
+        void ignoresConditions(String why);
+    }
+
+    /** Returns where the arbiter is, without any password. */
+    String place();
+
+    /**
+     * Reads the record.
+     *
+     * @param unnoted the cluster of files that no record has named; 0 for none
+     */
+    void read(long unnoted, Answers answers);
+
+    void swap(@Nullable String version, byte[] record, Answers answers);
+
+    /** Writes something other than the record. */
+    void test(Answers answers);
+
+    /** Tells nodes of earlier releases that a cluster has begun, from this backup or none. */
+    void began(long cluster, @Nullable Saved backup);
+
+    /** Shows operators and scheduled backups what the node knows now. */
+    void report(Arbitration known);
+
+    void close();
+}

@@ -1,0 +1,383 @@
+package io.murmuration.consensus.life;
+
+import io.murmuration.consensus.bootstrap.Arbitration;
+import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.Arbitration.Phase;
+import io.murmuration.consensus.bootstrap.Arbitration.Situation;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.bootstrap.GenerationNote;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.life.NodeProcess.Level;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.membership.member.Address;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link Arbitration} of a transient node, through all clusters that it belongs to. */
+final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Permit {
+
+    private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration LATER = Duration.ofMillis(500);
+
+    private final NodeLife life;
+    private final NodeProcess process;
+    private final NodeFiles files;
+    private final ArbiterCalls arbiter;
+    private final Arbitration core;
+
+    /** Whether a folder for backups has failed the test, and decides nothing. */
+    private boolean isUnfit;
+
+    /** The cluster of files that no record has named, until the arbiter has answered. */
+    private long unnoted;
+
+    private boolean isLooking;
+    private boolean isRaising;
+
+    /** What this process has built, until the node enters it. */
+    private NodeFiles.@Nullable Built built;
+
+    private @Nullable StoredBackup stored;
+    private Consumer<Boolean> whenClosed = isDone -> {};
+
+    // What was logged last.
+    private String notBuilt = "";
+    private String problem = "";
+    private String loss = "";
+
+    Generations(NodeLife life, ArbiterCalls arbiter) {
+        this.life = life;
+        this.arbiter = arbiter;
+        process = life.process;
+        files = life.files;
+        core = new Arbitration(
+                life.settings.ofArbitration(arbiter.place()),
+                files.cluster(),
+                files.note(),
+                new SplittableRandom(process.seed()),
+                new Arbitration.Start(this, process.nowNanos()));
+        unnoted = files.note() == null ? files.cluster() : 0;
+        process.after(Duration.ZERO, this::tick);
+    }
+
+    /** Returns whether the node must neither start a replica nor join a cluster. */
+    boolean holdsFiles() {
+        return !isUnfit && (core.holdsFiles() || GenerationNote.RESTORED.equals(files.note()));
+    }
+
+    /** Returns whether this process has built the cluster that the node enters now. */
+    boolean takeBuilt() {
+        boolean was = built != null;
+        built = null;
+        return was;
+    }
+
+    boolean isOver(long cluster) {
+        return core.isOver(cluster);
+    }
+
+    /** Returns whether a cluster is founded as without an arbiter. */
+    boolean leavesFounding() {
+        return isUnfit || core.leavesFounding();
+    }
+
+    String waiting() {
+        return leavesFounding() ? "" : core.waiting();
+    }
+
+    long mark() {
+        return core.mark();
+    }
+
+    String whyNotRecover() {
+        return isUnfit ? "" : core.whyNotRecover();
+    }
+
+    /** The node enters a cluster, or gets a replica of it. */
+    void enters(long cluster) {
+        if (!isUnfit) {
+            core.entered(cluster, process.nowNanos());
+            GenerationNote known = core.note();
+            if (known != null && files.note() == null) {
+                note(known);
+            }
+        }
+    }
+
+    void listed(List<Address> seeds) {
+        pass((own, now) -> own.listed(seeds, now));
+    }
+
+    void end() {
+        core.stop();
+        arbiter.close();
+    }
+
+    private void tick() {
+        if (core.phase() != Phase.STOPPED) {
+            look();
+            process.after(core.isUnsettled() ? SOON : LATER, this::tick);
+        }
+    }
+
+    /** Something has changed that may concern the record. */
+    void lookSoon() {
+        if (!isLooking) {
+            isLooking = true;
+            process.after(Duration.ZERO, this::look);
+        }
+    }
+
+    private void look() {
+        isLooking = false;
+        LocalReplicas replicas = life.replicas();
+        Consumer<List<ReplicaFacts>> inspected = facts -> pass((own, now) -> {
+            if (Objects.equals(replicas, life.replicas())) {
+                own.look(new Situation(life.cluster(), facts, life.fleet(), process.survey()), now);
+            }
+        });
+        if (replicas == null) {
+            inspected.accept(List.of());
+        } else {
+            replicas.inspect(inspected);
+        }
+    }
+
+    /** Gives the core an input. That waits while another part has the directory. */
+    private void pass(ObjLongConsumer<Arbitration> input) {
+        if (life.isChangingFiles()) {
+            process.after(SOON, () -> pass(input));
+        } else if (core.phase() != Phase.STOPPED) {
+            if (!core.holdsFiles() && GenerationNote.RESTORED.equals(files.note())) {
+                core.restored(files.cluster(), process.nowNanos());
+            }
+            input.accept(core, process.nowNanos());
+            report();
+        }
+    }
+
+    private void report() {
+        if (!core.problem().equals(problem)) {
+            problem = core.problem();
+            if (problem.isEmpty()) {
+                process.log(Level.INFO, "the arbiter works again: arbiter=" + arbiter.place());
+            } else {
+                process.log(
+                        Level.ERROR, "the arbiter does not work: arbiter=" + arbiter.place() + " reason=" + problem);
+            }
+        }
+        if (!core.loss().equals(loss)) {
+            loss = core.loss();
+            if (!loss.isEmpty()) {
+                process.log(Level.WARN, "acknowledged writes may be lost, as this cluster continues from " + loss);
+            }
+        }
+        arbiter.report(core);
+        life.arbitrated();
+    }
+
+    @Override
+    public String whyNotServe(long nowNanos) {
+        return isUnfit ? "" : core.whyNotServe(nowNanos);
+    }
+
+    @Override
+    public int votersForCommands() {
+        return isUnfit ? 0 : core.votersForCommands();
+    }
+
+    @Override
+    public boolean mayGrant(QuietTimes reliance, long nowNanos) {
+        boolean may = isUnfit || core.mayGrant(reliance, nowNanos);
+        if (!may && !isRaising) {
+            isRaising = true;
+            lookSoon();
+        }
+        return may;
+    }
+
+    @Override
+    public void read() {
+        arbiter.read(unnoted, this);
+    }
+
+    @Override
+    public void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver) {
+        pass((own, now) -> {
+            if (isOver && own.phase() == Phase.STARTING) {
+                own.outdated("Cluster " + Long.toHexString(unnoted) + " is over, as the backup folder says");
+            }
+            unnoted = 0;
+            own.found(version, record, now);
+        });
+    }
+
+    @Override
+    public void swap(@Nullable String version, byte[] record) {
+        arbiter.swap(version, record, this);
+    }
+
+    @Override
+    public void swapped(@Nullable String version) {
+        pass((own, now) -> {
+            isRaising = false;
+            own.swapped(version, now);
+            tell(LocalReplicas::permitted);
+        });
+    }
+
+    @Override
+    public void test() {
+        arbiter.test(this);
+    }
+
+    @Override
+    public void tested() {
+        pass(Arbitration::tested);
+    }
+
+    @Override
+    public void failed(String why) {
+        pass((own, now) -> own.failed(why, now));
+    }
+
+    @Override
+    public void ignoresConditions(String why) {
+        core.stop();
+        if (life.settings.isOnlyFolder()) {
+            process.log(Level.WARN, "the backup folder only takes backups, and decides nothing: reason=" + why);
+            isUnfit = true;
+            life.changed();
+        } else {
+            stop(why);
+        }
+    }
+
+    @Override
+    public void lookAround() {
+        process.surveyAgain();
+        life.lookUpSeeds();
+    }
+
+    @Override
+    public boolean note(GenerationNote note) {
+        try {
+            if (files.cluster() == note.cluster()) {
+                files.note(note);
+            }
+            return true;
+        } catch (RuntimeException unwritable) {
+            // The core tries again, or does not close the record. The log reports a failing disk.
+            return false;
+        }
+    }
+
+    @Override
+    public void seal(String group) {
+        tell(replicas -> replicas.seal(group));
+    }
+
+    @Override
+    public void takeOver(String group, long term) {
+        tell(replicas -> replicas.takeOver(group, term));
+    }
+
+    private void tell(Consumer<LocalReplicas> what) {
+        LocalReplicas replicas = life.replicas();
+        if (replicas != null) {
+            what.accept(replicas);
+        }
+    }
+
+    @Override
+    public void build(Claim claim) {
+        life.leaveCluster(() -> files.build(
+                claim,
+                done -> pass((own, now) -> {
+                    built = done;
+                    own.built(done.backup(), done.loss(), now);
+                }),
+                error -> pass((own, now) -> notBuilt(String.valueOf(error.getMessage()), now))));
+    }
+
+    private void notBuilt(String why, long now) {
+        if (!why.equals(notBuilt)) {
+            notBuilt = why;
+            process.log(Level.ERROR, "no cluster is founded: reason=" + why);
+        }
+        if (files.isHalfReplaced()) {
+            core.stop();
+            stop(why + ". Check the disk, and start this node again");
+        } else {
+            core.notBuilt(why, files.cluster(), files.note(), now);
+        }
+    }
+
+    @Override
+    public void start() {
+        if (built != null) {
+            long cluster = files.cluster();
+            process.log(
+                    Level.INFO, "cluster claimed: cluster=" + Long.toHexString(cluster) + " arbiter=" + arbiter.place());
+            arbiter.began(cluster, built.backup());
+        }
+        process.after(Duration.ZERO, life::refresh);
+    }
+
+    @Override
+    public void superseded(String why) {
+        built = null;
+        life.leaveCluster(() -> files.setAside(why));
+    }
+
+    @Override
+    public void stop(String why) {
+        life.leaveCluster(() -> life.fail("", new IllegalStateException(why)));
+    }
+
+    void saved(StoredBackup backup) {
+        stored = backup;
+        if (isUnfit) {
+            backup.deleteSurplus();
+        } else {
+            pass((own, now) -> own.saved(backup.saved(), now));
+        }
+    }
+
+    @Override
+    public void recorded(Saved backup) {
+        if (stored != null && stored.saved().equals(backup)) {
+            stored.deleteSurplus();
+        }
+    }
+
+    /** Ends the cluster of its last voter, whose logs are closed, with this backup. */
+    void close(StoredBackup last, Consumer<Boolean> then) {
+        boolean isRecorded = !isUnfit && core.canClose();
+        whenClosed = isDone -> {
+            if (isDone) {
+                last.endCluster(isRecorded, () -> then.accept(true));
+            } else {
+                last.notFinal(problem.isEmpty() ? "the record has changed" : problem);
+                process.after(Duration.ZERO, () -> then.accept(false));
+            }
+        };
+        if (isRecorded) {
+            core.close(last.saved(), process.nowNanos());
+        } else {
+            closed(isUnfit || core.isUnrecorded());
+        }
+    }
+
+    @Override
+    public void closed(boolean isDone) {
+        whenClosed.accept(isDone);
+    }
+}

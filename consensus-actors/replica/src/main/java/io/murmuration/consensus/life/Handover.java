@@ -1,0 +1,103 @@
+package io.murmuration.consensus.life;
+
+import io.murmuration.consensus.autopilot.HandoverCore;
+import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.life.NodeProcess.Level;
+import io.murmuration.membership.member.MembershipView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one {@link HandoverCore} for a node. */
+final class Handover implements HandoverCore.Node {
+
+    private final NodeLife life;
+    private final NodeProcess process;
+    private final HandoverCore core;
+    private final List<Consumer<Outcome>> waiting = new ArrayList<>();
+    private Runnable progress = () -> {};
+    private @Nullable Outcome outcome;
+
+    Handover(NodeLife life, Duration patience) {
+        this.life = life;
+        process = life.process;
+        core = new HandoverCore(this, life.settings.goal(), patience);
+    }
+
+    void begin() {
+        core.begin(process.nowNanos());
+    }
+
+    /** The node needs the store no longer. Until now, a last voter would still hand over. */
+    void await(Runnable extended, Consumer<Outcome> then) {
+        progress = extended;
+        core.await();
+        if (outcome == null) {
+            waiting.add(then);
+        } else {
+            then.accept(outcome);
+        }
+    }
+
+    /** Ends the handover where it is. */
+    Outcome end() {
+        core.end();
+        return Objects.requireNonNull(outcome);
+    }
+
+    @Override
+    public void ended(Outcome reached) {
+        outcome = reached;
+        waiting.forEach(each -> each.accept(reached));
+    }
+
+    @Override
+    public MembershipView view() {
+        return process.view();
+    }
+
+    @Override
+    public HandoverCore.@Nullable Replicas replicas() {
+        return life.replicas();
+    }
+
+    @Override
+    public boolean isFounding() {
+        return life.hasAccepted();
+    }
+
+    @Override
+    public void leaves(Stage stage) {
+        life.reach(stage);
+    }
+
+    @Override
+    public void after(Duration delay, LongConsumer input) {
+        process.after(delay, () -> input.accept(process.nowNanos()));
+    }
+
+    @Override
+    public void extended() {
+        progress.run();
+    }
+
+    @Override
+    public void waits(String group, String reason) {
+        process.log(Level.INFO, "waiting to leave: group=" + group + " reason=" + reason);
+    }
+
+    @Override
+    public void notRelieved(String group, String reason) {
+        process.log(Level.WARN, "this node leaves without a handover: group=" + group + " reason=" + reason);
+    }
+
+    @Override
+    public void lastOf(String group) {
+        process.log(Level.WARN, "no other instance runs this group, so its state ends with this one: group=" + group);
+    }
+}

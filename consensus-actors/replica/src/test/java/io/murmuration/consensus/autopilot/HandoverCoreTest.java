@@ -1,0 +1,174 @@
+package io.murmuration.consensus.autopilot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.autopilot.Goal;
+import io.murmuration.consensus.autopilot.GroupCalls;
+import io.murmuration.consensus.autopilot.HandoverCore;
+import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
+import io.murmuration.consensus.autopilot.OwnReplica;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.membership.member.MembershipView;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+/** A voter leaves. Its only partner has ended without a handover, and is no member any more. */
+class HandoverCoreTest {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final long NEVER = 1_000;
+    private static final ReplicaAddress SELF = new ReplicaAddress(1, "n1", "h:1");
+    private static final ReplicaAddress PARTNER = new ReplicaAddress(2, "n2", "h:2");
+
+    @Test
+    void itWaitsUntilItHasTakenTheStoreOver() {
+        assertThat(new Leaver(true, 10, 0).leave()).isEqualTo("LAST at 10 s");
+    }
+
+    @Test
+    void itsLastBackupWaitsUntilItHasTakenTheOtherGroupsOver() {
+        assertThat(new Leaver(true, 2, 8).leave()).isEqualTo("LAST at 8 s");
+        assertThat(new Leaver(true, 2, NEVER).leave()).isEqualTo("LAST at 24 s");
+    }
+
+    @Test
+    void itWaitsOnlyWithinItsPatienceAndWithAnArbiter() {
+        assertThat(new Leaver(true, NEVER, NEVER).leave()).isEqualTo("STAYS at 22 s");
+        assertThat(new Leaver(false, NEVER, NEVER).leave()).isEqualTo("STAYS at 5 s");
+    }
+
+    /** A node with the store and one other group, each of which it takes over at some second. */
+    private static final class Leaver implements HandoverCore.Node, HandoverCore.Replicas, GroupCalls {
+        private final boolean hasArbiter;
+        private final long storeSecond;
+        private final long otherSecond;
+        private final ArrayDeque<Runnable> due = new ArrayDeque<>();
+        private long now;
+        private String ended = "";
+
+        Leaver(boolean hasArbiter, long storeSecond, long otherSecond) {
+            this.hasArbiter = hasArbiter;
+            this.storeSecond = storeSecond;
+            this.otherSecond = otherSecond;
+        }
+
+        String leave() {
+            HandoverCore core = new HandoverCore(this, new Goal(3, SECOND, true, List.of()), Duration.ofSeconds(24));
+            core.await();
+            core.begin(now);
+            while (ended.isEmpty() && now < NEVER * SECOND) {
+                due.remove().run();
+            }
+            return ended;
+        }
+
+        private HandoverCore.Replica replica(String group, long second) {
+            return new HandoverCore.Replica(
+                    group,
+                    () -> new OwnReplica(
+                            1,
+                            now < second * SECOND ? Configuration.of(1, 2) : Configuration.of(1),
+                            List.of(SELF, PARTNER)),
+                    this);
+        }
+
+        @Override
+        public void readPause(Duration within, Then<String> then) {
+            due.add(() -> then.take(null, now < storeSecond * SECOND ? new TimeoutException() : null, now));
+        }
+
+        @Override
+        public void status(String endpoint, Duration within, Then<GroupStatus> then) {
+            List<ReplicaStatus> alone = List.of(new ReplicaStatus(SELF, "leader", 9, true, "replicate"));
+            GroupStatus status = new GroupStatus("store", 7, 1, "leader", 1, 2, 9, 9, 1, 9, 0, true, alone, 1);
+            due.add(() -> then.take(status, null, now));
+        }
+
+        @Override
+        public void change(String endpoint, LongFunction<Request> request, Duration within, Then<Void> then) {
+            throw new AssertionError("there is nobody to hand over to");
+        }
+
+        @Override
+        public void after(Duration delay, LongConsumer input) {
+            now += delay.toNanos();
+            due.add(() -> input.accept(now));
+        }
+
+        @Override
+        public void ended(Outcome outcome) {
+            ended = outcome + " at " + now / SECOND + " s";
+        }
+
+        @Override
+        public MembershipView view() {
+            return new MembershipView(1, 1, "n1", new TreeMap<>(), false);
+        }
+
+        @Override
+        public HandoverCore.Replicas replicas() {
+            return this;
+        }
+
+        @Override
+        public HandoverCore.Replica store() {
+            return replica("store", storeSecond);
+        }
+
+        @Override
+        public List<HandoverCore.Replica> others() {
+            return List.of(replica("other", otherSecond));
+        }
+
+        @Override
+        public boolean hasArbiter() {
+            return hasArbiter;
+        }
+
+        @Override
+        public boolean hasBegun() {
+            return true;
+        }
+
+        @Override
+        public boolean hasLostStore() {
+            return false;
+        }
+
+        @Override
+        public boolean isFounding() {
+            return false;
+        }
+
+        @Override
+        public void releaseStore() {
+            throw new AssertionError("the store was not handed over");
+        }
+
+        @Override
+        public void leaves(Stage stage) {}
+
+        @Override
+        public void extended() {}
+
+        @Override
+        public void waits(String group, String reason) {}
+
+        @Override
+        public void notRelieved(String group, String reason) {}
+
+        @Override
+        public void lastOf(String group) {}
+    }
+}

@@ -1,0 +1,206 @@
+package io.murmuration.lab.deploy;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.bootstrap.Arbitration;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.backup.TransientBackups.Best;
+import io.murmuration.consensus.internal.backup.TransientBackups.Written;
+import io.murmuration.consensus.life.ArbiterCalls;
+import io.murmuration.consensus.life.NodeLife;
+import io.murmuration.consensus.life.StoredBackup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The way from one process to the {@link MemoryArbiter}, with its delays and faults. */
+final class ArbiterLink implements ArbiterCalls {
+
+    private static final long MILLI = DeployPlan.MILLI;
+    private static final long SECOND = DeployPlan.SECOND;
+
+    /** What a call does in the arbiter. It returns what then runs in the node. */
+    private interface Call {
+        Runnable land() throws IOException;
+    }
+
+    /** Until when a fault has held a call up. */
+    long troubleNanos = Long.MIN_VALUE;
+
+    private final Node node;
+    private final Deployment world;
+    private final MemoryArbiter arbiter;
+    private String whyNoBackup = "";
+
+    ArbiterLink(Node node) {
+        this.node = node;
+        world = node.world;
+        arbiter = world.arbiter;
+    }
+
+    private void call(Call call, Consumer<String> failed) {
+        SplittableRandom random = node.random;
+        int luck = world.troubles.isArbiterShaky() ? random.nextInt(6) : -1;
+        if (!world.troubles.reachesArbiter(node.place)) {
+            fail(random.nextBoolean() ? MILLI : random.nextLong(15 * SECOND), failed);
+        } else if (luck == 0 || luck == 1) {
+            // The answer is lost, or the call lands after its client has given up.
+            world.tally().add(luck == 0 ? Count.ANSWERS_LOST : Count.CALLS_LATE);
+            world.after(luck == 0 ? MILLI : random.nextLong(40 * SECOND), () -> land(call));
+            fail(2 * MILLI + random.nextLong(3 * SECOND), failed);
+        } else {
+            long there = random.nextLong(luck == 2 ? 8 * SECOND : 10 * MILLI);
+            long back = random.nextLong(luck == 3 ? 8 * SECOND : 10 * MILLI);
+            if (luck == 2 || luck == 3) {
+                troubleNanos = Math.max(troubleNanos, world.nowNanos() + there + back);
+            }
+            world.after(there, () -> node.after(back, land(call)));
+        }
+    }
+
+    private void fail(long afterNanos, Consumer<String> failed) {
+        troubleNanos = Math.max(troubleNanos, world.nowNanos() + afterNanos);
+        node.after(afterNanos, () -> failed.accept("it does not answer"));
+    }
+
+    private static Runnable land(Call call) {
+        try {
+            return call.land();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String place() {
+        return arbiter.toString();
+    }
+
+    @Override
+    public void read(long unnoted, Answers answers) {
+        call(
+                () -> {
+                    String version = arbiter.read(MemoryArbiter.RECORD)
+                            .map(Arbiter.Stored::version)
+                            .orElse(null);
+                    ClusterRecord record = arbiter.record;
+                    return () -> answers.found(version, record, false);
+                },
+                answers::failed);
+    }
+
+    @Override
+    public void swap(@Nullable String version, byte[] record, Answers answers) {
+        if (node.life.state() == NodeLife.State.CLAIMING) {
+            world.moment(node, Count.FAULTS_IN_CLAIM);
+        }
+        // A client that repeats a request finds its own swap, and reports a refusal.
+        boolean repeats = world.troubles.isArbiterShaky() && node.random.nextInt(6) == 0;
+        call(
+                () -> {
+                    Optional<String> next = arbiter.swap(MemoryArbiter.RECORD, version, record);
+                    world.message(() -> node + " swaps " + version + ": " + next.orElse("refused"));
+                    return () -> answers.swapped(repeats ? null : next.orElse(null));
+                },
+                answers::failed);
+    }
+
+    @Override
+    public void test(Answers answers) {
+        call(() -> answers::tested, answers::failed);
+    }
+
+    @Override
+    public void began(long cluster, @Nullable Saved backup) {
+        world.moment(node, Count.FAULTS_IN_CLAIM);
+    }
+
+    @Override
+    public void report(Arbitration known) {
+        whyNoBackup = known.whyNoBackup();
+    }
+
+    @Override
+    public void close() {
+        // Calls that are under way may still land.
+    }
+
+    /** Finds the backup from which the successor of a record continues. */
+    void best(@Nullable ClusterRecord former, Consumer<Optional<Best>> then, Consumer<String> failed) {
+        call(
+                () -> {
+                    Optional<Best> best = arbiter.backups.best(former);
+                    return () -> {
+                        if (best.isEmpty() || !arbiter.list(best.get().name()).isEmpty()) {
+                            then.accept(best);
+                        } else {
+                            failed.accept("the backup was deleted");
+                        }
+                    };
+                },
+                failed);
+    }
+
+    /** Writes a scheduled backup. */
+    void backUp(Replica leader) {
+        if (whyNoBackup.isEmpty()) {
+            save(leader.cluster, leader.core.freeze(), false, stored -> {
+                if (stored != null) {
+                    node.life.saved(stored);
+                }
+            });
+        }
+    }
+
+    void save(long cluster, FrozenGroup store, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
+        Instant now = Instant.ofEpochMilli(world.wallMicros() / 1_000);
+        Backup backup = new Backup(new Backup.Head(cluster, node.pod.name, now, true, List.of()), List.of(store));
+        call(
+                () -> {
+                    Written written = arbiter.backups.save(backup, bytes -> {});
+                    world.judge.backedUp(cluster, isFinal ? Long.MAX_VALUE : store.version());
+                    return () -> then.accept(new Kept(written));
+                },
+                why -> then.accept(null));
+    }
+
+    private final class Kept implements StoredBackup {
+        private final Written written;
+
+        Kept(Written written) {
+            this.written = written;
+        }
+
+        @Override
+        public Saved saved() {
+            return written.saved();
+        }
+
+        @Override
+        public void deleteSurplus() {
+            arbiter.backups.deleteSurplus(written);
+        }
+
+        @Override
+        public void endCluster(boolean isRecorded, Runnable then) {
+            world.moment(node, Count.FAULTS_IN_HANDOVER);
+            node.after(node.random.nextLong(20 * MILLI), () -> {
+                node.files.discard();
+                deleteSurplus();
+                node.after(node.random.nextLong(20 * MILLI), then);
+            });
+        }
+
+        @Override
+        public void notFinal(String why) {
+            node.note("does not close the record: " + why);
+        }
+    }
+}

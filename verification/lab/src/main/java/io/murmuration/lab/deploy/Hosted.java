@@ -1,0 +1,244 @@
+package io.murmuration.lab.deploy;
+
+import io.murmuration.consensus.autopilot.HandoverCore;
+import io.murmuration.consensus.bootstrap.Acceptance;
+import io.murmuration.consensus.bootstrap.Standing;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.life.LocalReplicas;
+import io.murmuration.consensus.log.InitialSnapshot;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.store.StoreCodec;
+import io.murmuration.lab.raft.VirtualDisk;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The replicas of a simulated node in one cluster: only the store. Every heap holds that. */
+final class Hosted implements LocalReplicas {
+
+    /** Whether its replica is being handed over. */
+    boolean leaves;
+
+    final Permit permit;
+
+    private final Node node;
+    private boolean hasBegun;
+    private boolean isMade;
+
+    Hosted(Node node, Permit permit) {
+        this.node = node;
+        this.permit = permit;
+    }
+
+    @Override
+    public void found(Acceptance acceptance, long replica) {
+        node.files.begin(
+                acceptance,
+                new InitialSnapshot(
+                        new SnapshotMeta(1, 1, Configuration.of(acceptance.replicaIds())),
+                        GroupReplica.initialSnapshot(acceptance.replicas())));
+        isMade = true;
+    }
+
+    @Override
+    public void join(long cluster, long replica) {
+        node.pod.reset(new Standing.Initialised(cluster, replica));
+        isMade = true;
+    }
+
+    @Override
+    public void founded() {
+        isMade = true;
+    }
+
+    @Override
+    public String begin(long cluster, long replica) {
+        hasBegun = true;
+        node.replica = new Replica(node, this, cluster, replica);
+        return "";
+    }
+
+    @Override
+    public HandoverCore.@Nullable Replica store() {
+        Replica store = node.replica;
+        return store == null
+                ? null
+                : new HandoverCore.Replica(GroupSettings.STORE, store::own, new StoreCalls(node.calls, () -> true));
+    }
+
+    @Override
+    public List<HandoverCore.Replica> others() {
+        return List.of();
+    }
+
+    @Override
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** A replica that stops by itself ends the run. */
+    @Override
+    public boolean hasLostStore() {
+        return false;
+    }
+
+    @Override
+    public boolean hasArbiter() {
+        return node.arbiter != null;
+    }
+
+    @Override
+    public void releaseStore() {
+        if (node.replica != null) {
+            node.replica.close();
+        }
+        stopReplica();
+    }
+
+    private void stopReplica() {
+        if (node.replica != null) {
+            node.replica.running = false;
+            node.replica = null;
+            // A log that is closed has all that was written.
+            node.pod.disk.crash(VirtualDisk.Loss.NOTHING);
+        }
+    }
+
+    @Override
+    public boolean isActive() {
+        return hasBegun;
+    }
+
+    @Override
+    public boolean isRestarted() {
+        return hasBegun && !isMade;
+    }
+
+    @Override
+    public boolean isOutOfOrder() {
+        return false;
+    }
+
+    @Override
+    public boolean isOutgrown() {
+        return false;
+    }
+
+    @Override
+    public String outdated() {
+        return "";
+    }
+
+    @Override
+    public boolean isWanted() {
+        return false;
+    }
+
+    @Override
+    public void askWhetherStoreFits(Consumer<@Nullable String> then) {
+        node.calls.read(
+                StoreCodec.encodeStatus(), 5 * DeployPlan.SECOND, response -> then.accept(response == null ? null : ""));
+    }
+
+    @Override
+    public void setLeaving(boolean now) {
+        if (now && !leaves) {
+            node.world.judge.leaves(node.pod);
+            node.world.moment(node, Count.FAULTS_IN_HANDOVER);
+        }
+        leaves = now;
+    }
+
+    /** The facts travel, as between actors. */
+    @Override
+    public void inspect(Consumer<List<ReplicaFacts>> then) {
+        List<ReplicaFacts> facts = node.replica == null ? List.of() : List.of(node.replica.core.facts(node.now()));
+        node.after(1, () -> then.accept(facts));
+    }
+
+    private void tell(ObjLongConsumer<GroupReplica> input) {
+        Replica own = node.replica;
+        if (own != null) {
+            own.after(1, () -> own.input(input));
+        }
+    }
+
+    @Override
+    public void seal(String group) {
+        node.note("seals its replica");
+        tell((core, now) -> core.seal(now));
+        node.world.moment(node, Count.FAULTS_IN_CLAIM);
+    }
+
+    @Override
+    public void takeOver(String group, long term) {
+        node.note("takes over in term " + term);
+        node.world.tally().add(Count.TAKE_OVERS);
+        tell((core, now) -> core.takeOver(term, now));
+        node.world.moment(node, Count.FAULTS_IN_CLAIM);
+    }
+
+    @Override
+    public void permitted() {
+        tell((core, now) -> {});
+    }
+
+    @Override
+    public void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused) {
+        Replica own = node.replica;
+        FrozenGroup last;
+        try {
+            if (own == null) {
+                throw new IllegalStateException("this node has no replica");
+            }
+            last = isLast ? own.core.seal() : own.core.freeze();
+        } catch (IllegalStateException e) {
+            node.after(0, () -> refused.accept(String.valueOf(e.getMessage())));
+            return;
+        }
+        if (isLast) {
+            node.note("ends its cluster");
+            node.world.judge.sealed(node.pod, own.cluster);
+            node.world.moment(node, Count.FAULTS_IN_HANDOVER);
+        }
+        Frozen frozen = (isFinal, progress, saved) ->
+                Objects.requireNonNull(node.arbiter).save(own.cluster, last, isFinal, saved);
+        // The groups of applications are collected meanwhile.
+        node.after(node.random.nextLong(100 * DeployPlan.MILLI), () -> then.accept(frozen));
+    }
+
+    @Override
+    public void abandon(Runnable then) {
+        boolean ran = node.replica != null;
+        stopReplica();
+        if (ran) {
+            node.after(node.random.nextLong(20 * DeployPlan.MILLI), then);
+        } else {
+            then.run();
+        }
+    }
+
+    @Override
+    public void retire(Runnable then) {
+        if (node.replica != null) {
+            node.replica.input(GroupReplica::retire);
+        }
+        awaitOtherLeader(node.now() + DeployPlan.SECOND, then);
+    }
+
+    private void awaitOtherLeader(long untilNanos, Runnable then) {
+        Replica own = node.replica;
+        if (own != null && own.pilot.leads() && own.addresses.size() > 1 && node.now() < untilNanos) {
+            node.after(10 * DeployPlan.MILLI, () -> awaitOtherLeader(untilNanos, then));
+        } else {
+            node.after(0, then);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.murmuration.lab.deploy;
+
+import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.backup.TransientBackups;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The arbiter that all instances share. It never fails; {@link ArbiterLink} does. */
+final class MemoryArbiter implements Arbiter {
+
+    static final String RECORD = "record";
+
+    final TransientBackups backups = new TransientBackups(this, "simulated", 3);
+
+    /** What the record says now; null while there is none. */
+    @Nullable
+    ClusterRecord record;
+
+    private final Judge judge;
+    private final Map<String, byte[]> files = new TreeMap<>();
+    private Optional<Stored> stored = Optional.empty();
+    private long versions;
+
+    MemoryArbiter(Judge judge) {
+        this.judge = judge;
+    }
+
+    @Override
+    public Optional<Stored> read(String name) {
+        return stored;
+    }
+
+    @Override
+    public Optional<String> swap(String name, @Nullable String expected, byte[] bytes) {
+        if (!Objects.equals(expected, stored.map(Stored::version).orElse(null))) {
+            return Optional.empty();
+        }
+        stored = Optional.of(new Stored("v" + ++versions, bytes));
+        record = ClusterRecord.decode(bytes);
+        judge.recorded(record);
+        return stored.map(Stored::version);
+    }
+
+    @Override
+    public void put(String file, Content content) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        content.writeTo(out);
+        files.put(file, out.toByteArray());
+    }
+
+    @Override
+    public InputStream get(String file) throws IOException {
+        byte[] bytes = files.get(file);
+        if (bytes == null) {
+            throw new NoSuchFileException(file);
+        }
+        return new ByteArrayInputStream(bytes);
+    }
+
+    @Override
+    public void delete(String file) {
+        files.remove(file);
+    }
+
+    @Override
+    public List<String> list(String prefix) {
+        return files.keySet().stream().filter(name -> name.startsWith(prefix)).toList();
+    }
+
+    @Override
+    public String locate(String file) {
+        return file;
+    }
+
+    @Override
+    public void close() {
+        // It outlives its clients.
+    }
+
+    @Override
+    public String toString() {
+        return "memory";
+    }
+}
