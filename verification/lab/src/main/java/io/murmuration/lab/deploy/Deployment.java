@@ -230,7 +230,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 recover();
                 simulation().runUntil(nowNanos() + 8 * SECOND);
             }
-            if (isLost()) {
+            if (isLost() || !plan().hasArbiter()) {
                 recreate(true);
             }
             awaitReady();

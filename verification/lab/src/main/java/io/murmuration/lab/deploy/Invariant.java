@@ -7,6 +7,7 @@ public enum Invariant implements Guarantee {
     WRITES_KEPT("no acknowledged write is lost while a majority or one of two voters lives, or after a final backup"),
     ONE_CLUSTER("only the cluster of the record answers; without one, only the newest, after the end of the others"),
     ONE_HOLDER("no lock has two holders, each by its own clock"),
+    ORIGIN_NAMED("the first record of a cluster from a backup names that backup, and lets it wait for its voters"),
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
     VOTERS_KEPT("without an arbiter, a crash never lowers the number of voters"),
     HANDED_OVER("a voter that stops in order and reaches a majority is no voter when it ends"),

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupSettings;
@@ -57,8 +58,11 @@ final class Judge {
 
         long index;
         boolean answered;
-        boolean sealed;
         boolean ended;
+
+        /** Its last voter, once that has stopped to acknowledge. */
+        @Nullable
+        Pod sealedBy;
 
         /** A backup has its writes up to this revision. */
         long backedUp;
@@ -221,7 +225,7 @@ final class Judge {
 
     /** Returns whether the record names this cluster, and no fault keeps it from serving now. */
     boolean isAble(long id) {
-        if (id != newest || cluster(id).sealed) {
+        if (id != newest || cluster(id).sealedBy != null) {
             return false;
         }
         Cluster cluster = cluster(id);
@@ -269,6 +273,11 @@ final class Judge {
             return;
         }
         world.note("record", "names cluster " + shown(id) + (record.loss().isEmpty() ? "" : ", from " + record.loss()));
+        String backup = Objects.requireNonNull(cluster(id).founding.origin()).backup();
+        Saved named = record.backup();
+        Invariant.ORIGIN_NAMED.require(
+                backup.isEmpty() || (named != null && named.file().equals(backup) && isForming()),
+                () -> shown(id) + " comes from " + backup + ", and is " + record.state() + " with " + named);
         if (newest == 0) {
             world.after(0, this::sampleAbility);
         } else if (!record.loss().isEmpty() && world.nowNanos() - cluster(newest).unableNanos < RENEWED_NANOS) {
@@ -336,7 +345,7 @@ final class Judge {
 
     /** The last voter ends its cluster. */
     void sealed(Pod last, long id) {
-        cluster(id).sealed = true;
+        cluster(id).sealedBy = last;
         for (Pod heir : last.heirs) {
             Invariant.HANDED_OVER.require(
                     heir.stopping || world.troubles.wereSince(heir.startNanos),
@@ -344,9 +353,9 @@ final class Judge {
         }
     }
 
-    /** A node deletes its files of this cluster; 0 if it has none. */
-    void discards(long id) {
-        if (id != 0 && cluster(id).sealed) {
+    /** An instance deletes its files of this cluster; 0 if it has none. */
+    void discards(Pod pod, long id) {
+        if (id != 0 && cluster(id).sealedBy == pod) {
             cluster(id).ended = true;
         }
     }
@@ -417,7 +426,7 @@ final class Judge {
     /** An instance that stops in order is about to end. */
     void closes(Pod pod) {
         Cluster cluster = clusters.get(pod.known);
-        if (cluster == null || cluster.sealed || pod.known != newest || !lives(pod.known)) {
+        if (cluster == null || cluster.sealedBy != null || pod.known != newest || !lives(pod.known)) {
             return;
         }
         if (!names(cluster, cluster.voters).contains(pod.name)

@@ -214,7 +214,7 @@ final class PodFiles implements NodeFiles {
 
     @Override
     public void discard() {
-        world.judge.discards(cluster());
+        world.judge.discards(pod, cluster());
         pod.reset(new Standing.Empty(true));
     }
 }

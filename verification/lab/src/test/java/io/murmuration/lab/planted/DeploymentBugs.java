@@ -2,7 +2,7 @@ package io.murmuration.lab.planted;
 
 import java.util.List;
 
-/** Bugs of foundings, handovers and the end of a cluster. */
+/** Bugs of foundings, handovers, claims and the end of a cluster. */
 final class DeploymentBugs {
 
     static final List<Bug> ALL = List.of(
@@ -53,7 +53,22 @@ final class DeploymentBugs {
                             "autopilot.Autopilot",
                             "notes.add(since + \", and no learner can take its place yet\");",
                             "return because(leave(0, voter), since);")
-                    .foundBy("VOTERS_KEPT"));
+                    .foundBy("VOTERS_KEPT"),
+            Bug.of("arbiter", "a permit outlasts the wait of a claimant")
+                    .at("bootstrap.RecordCalls", "MILLI / 20 * 19;", "MILLI * 3;")
+                    .foundBy("ONE_CLUSTER"),
+            Bug.of("arbiter", "a permit counts from the answer to a swap")
+                    .at("bootstrap.RecordCalls", "permit(written, sentNanos);", "permit(written, now);")
+                    .foundBy("ONE_CLUSTER"),
+            Bug.of("arbiter", "one of two voters takes over without the record")
+                    .at("bootstrap.Arbitration", "each.isSealed() && own.equals(last)", "each.isSealed()")
+                    .foundBy("WRITES_KEPT", "TOKENS_RISE", "ONE_HOLDER", "SOUND"),
+            Bug.of("arbiter", "the record forgets the holders of locks")
+                    .at("bootstrap.Renewal", "QuietTimes.LEAST.max(store.reliance())", "QuietTimes.LEAST")
+                    .foundBy("ONE_HOLDER"),
+            Bug.of("arbiter", "a node that is replaced keeps its files")
+                    .at("life.Generations", "life.leaveCluster(() -> files.setAside(why));", "")
+                    .foundBy("PROGRESS"));
 
     private DeploymentBugs() {}
 }
