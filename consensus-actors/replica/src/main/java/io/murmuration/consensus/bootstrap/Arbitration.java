@@ -501,7 +501,7 @@ public final class Arbitration implements Permit {
         if (seen.cluster() == 0) {
             phase = Phase.FOUNDING;
             effects.start();
-        } else if (kind == Kind.UNCLAIMED) {
+        } else if (note != null && note.isUnclaimed()) {
             phase = Phase.CLAIMING;
         } else if (kind != Kind.RECORDED) {
             phase = Phase.RESTORED;
@@ -701,8 +701,9 @@ public final class Arbitration implements Permit {
         ClusterRecord next = first(former, keepsId ? seen.cluster() : fromReplica ? continued : drawn);
         next.state = fromReplica ? State.OPEN : State.FORMING;
         claimed = next;
+        Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
         note = new GenerationNote(
-                Kind.UNCLAIMED, next.store, next.generation, next.cluster, Objects.toString(calls.version(), ""));
+                kind, next.store, next.generation, next.cluster, Objects.toString(calls.version(), ""));
         phase = Phase.BUILDING;
         renewal = null;
         missing.clear();
@@ -733,6 +734,10 @@ public final class Arbitration implements Permit {
             return "this node has built a cluster, and waits for the arbiter: its record is missing";
         } else if (!own.version().equals(Objects.toString(calls.version(), ""))) {
             startOver("The record has changed while this node built cluster " + Long.toHexString(own.cluster()));
+            return "";
+        } else if (claimed == null && own.kind() == Kind.UNCLAIMED_COPY) {
+            // The record must name the backup, and only the process that has read it knew which.
+            startOver("A restart has interrupted the claim of cluster " + Long.toHexString(own.cluster()));
             return "";
         }
         if (claimed == null) {

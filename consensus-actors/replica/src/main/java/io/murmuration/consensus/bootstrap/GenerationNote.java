@@ -16,8 +16,10 @@ public record GenerationNote(Kind kind, long store, long generation, long cluste
     public enum Kind {
         /** A record has named the cluster. */
         RECORDED('r'),
-        /** The node has built the cluster, which must not serve before the record names it. */
+        /** The node has built the cluster from its replica. It must not serve before the record names it. */
         UNCLAIMED('u'),
+        /** The same for a cluster from a backup or an empty store, which can be built again. */
+        UNCLAIMED_COPY('c'),
         /** A person has restored or recovered the cluster, and no record names it yet. */
         RESTORED('p'),
         /** The node was the last voter, and its replica never takes part again. */
@@ -35,6 +37,11 @@ public record GenerationNote(Kind kind, long store, long generation, long cluste
 
     static GenerationNote of(Kind kind, ClusterRecord record) {
         return new GenerationNote(kind, record.store, record.generation, record.cluster, "");
+    }
+
+    /** Returns whether the node has built the cluster, and has not found it in the record yet. */
+    public boolean isUnclaimed() {
+        return kind == Kind.UNCLAIMED || kind == Kind.UNCLAIMED_COPY;
     }
 
     public byte[] encode() {

@@ -66,6 +66,9 @@ final class DeploymentBugs {
             Bug.of("arbiter", "the record forgets the holders of locks")
                     .at("bootstrap.Renewal", "QuietTimes.LEAST.max(store.reliance())", "QuietTimes.LEAST")
                     .foundBy("ONE_HOLDER"),
+            Bug.of("arbiter", "a claim from a backup goes on after a restart")
+                    .at("bootstrap.Arbitration", "own.kind() == Kind.UNCLAIMED_COPY", "own.kind() == Kind.SEALED")
+                    .foundBy("ORIGIN_NAMED"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at("life.Generations", "life.leaveCluster(() -> files.setAside(why));", "")
                     .foundBy("PROGRESS"));

@@ -65,7 +65,7 @@ final class TransientStorage {
     /** Makes this an empty node. A replica may have more than any backup, so it is not deleted. */
     void setAside(String why) {
         GenerationNote note = directory.note();
-        if (note != null && note.kind() == GenerationNote.Kind.UNCLAIMED) {
+        if (note != null && note.isUnclaimed()) {
             LOG.warn("a cluster that never served is given up: reason={}", why);
         } else if (directory.standing() instanceof Standing.Initialised) {
             directory.setAside(why);
