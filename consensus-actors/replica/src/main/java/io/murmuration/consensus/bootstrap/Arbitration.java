@@ -232,7 +232,7 @@ public final class Arbitration implements Permit {
     /** Returns what an operator has to mend; empty if the arbiter works for this cluster. */
     public String problem() {
         ClusterRecord record = calls.record();
-        if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isKnown() || isCurrent()) {
+        if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem();
         } else if (record == null) {
             return hadRecord() ? "its record is missing: mount the folder, or replace the instances one by one" : "";
@@ -325,6 +325,11 @@ public final class Arbitration implements Permit {
             if (situation.cluster() != seen.cluster()) {
                 note = note != null && note.cluster() == situation.cluster() ? note : null;
                 othersHaveRecord = false;
+                ClusterRecord record = calls.record();
+                if (situation.cluster() != 0 && (record == null || record.cluster != situation.cluster())) {
+                    // Gossip may show a new cluster before the next read does.
+                    calls.doubt(now);
+                }
             }
             seen = situation;
             phase = situation.cluster() == 0 ? Phase.FOUNDING : Phase.SERVING;

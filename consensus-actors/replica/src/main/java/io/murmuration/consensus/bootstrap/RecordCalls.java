@@ -48,6 +48,9 @@ final class RecordCalls {
     /** Whether no swap has been refused or left open since then. */
     private boolean isFresh;
 
+    /** What was sent before this time may have found an outdated record. */
+    private long doubtedNanos;
+
     private @Nullable ClusterRecord record;
     private @Nullable String version;
 
@@ -71,6 +74,7 @@ final class RecordCalls {
         lookedNanos = now;
         retryNanos = now;
         excusedNanos = now;
+        doubtedNanos = now;
     }
 
     /** Returns the record as last found; null if it is missing or unknown. */
@@ -91,6 +95,17 @@ final class RecordCalls {
     /** Returns why the arbiter does not work; empty if it does. */
     String problem() {
         return problem;
+    }
+
+    /** The record may have changed: only a call that is sent from now on says what it is. */
+    void doubt(long now) {
+        isFresh = false;
+        doubtedNanos = now;
+    }
+
+    /** Returns whether nothing has put the record as last found in doubt. */
+    boolean isFresh() {
+        return isFresh;
     }
 
     boolean mayCall(long now) {
@@ -211,7 +226,7 @@ final class RecordCalls {
     private void know(@Nullable String newVersion, @Nullable ClusterRecord found, boolean isOther, long now) {
         unchangedNanos = isOther ? now : unchangedNanos;
         isKnown = true;
-        isFresh = true;
+        isFresh = sentNanos - doubtedNanos >= 0;
         version = newVersion;
         record = found;
         seenNanos = sentNanos;

@@ -125,6 +125,8 @@ final class ArbiterLink implements ArbiterCalls {
     @Override
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
+        Invariant.NO_FALSE_ALARM.require(
+                !known.problem().startsWith("its record"), () -> node + " says of the arbiter: " + known.problem());
     }
 
     @Override
@@ -137,13 +139,7 @@ final class ArbiterLink implements ArbiterCalls {
         call(
                 () -> {
                     Optional<Best> best = arbiter.backups.best(former);
-                    return () -> {
-                        if (best.isEmpty() || !arbiter.list(best.get().name()).isEmpty()) {
-                            then.accept(best);
-                        } else {
-                            failed.accept("the backup was deleted");
-                        }
-                    };
+                    return () -> then.accept(best);
                 },
                 failed);
     }

@@ -181,7 +181,7 @@ final class Judge {
 
     /**
      * Returns whether one of two voters is in such a pod, and may go on alone: it knows that it is
-     * one of two, and the record has not given the other one a term that it lacks.
+     * one of two, its log changes no voters, and the record has not given the other one a term that it lacks.
      */
     private boolean hasSurvivor(Cluster cluster, Predicate<Pod> counts) {
         Configuration now = cluster.configuration;
@@ -192,7 +192,8 @@ final class Judge {
             Replica replica = pod == null || pod.node == null ? null : pod.node.replica;
             if (pod != null && replica != null && counts.test(pod) && now.equals(replica.configuration)) {
                 DurableLog log = pod.disk.log();
-                if (record.letsSurvive(GroupSettings.STORE, id, log.term(log.lastIndex()))) {
+                if (replica.core.raft().configurationsAhead().stream().allMatch(each -> !each.isJoint() && each.voters().equals(now.voters()))
+                        && record.letsSurvive(GroupSettings.STORE, id, log.term(log.lastIndex()))) {
                     return true;
                 }
             }

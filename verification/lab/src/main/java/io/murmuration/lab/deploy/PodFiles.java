@@ -155,7 +155,13 @@ final class PodFiles implements NodeFiles {
             Objects.requireNonNull(node.arbiter)
                     .best(
                             claim.former(),
-                            best -> slowly(Count.FAULTS_IN_CLAIM, () -> built.accept(fromBackup(claim, best))),
+                            best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
+                                if (best.isPresent() && world.arbiter.list(best.get().name()).isEmpty()) {
+                                    failed.accept(new IOException("the backup was deleted meanwhile"));
+                                } else {
+                                    built.accept(fromBackup(claim, best));
+                                }
+                            }),
                             why -> failed.accept(new IOException(why)));
         }
     }

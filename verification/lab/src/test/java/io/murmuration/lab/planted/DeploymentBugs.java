@@ -57,18 +57,18 @@ final class DeploymentBugs {
             Bug.of("arbiter", "a permit outlasts the wait of a claimant")
                     .at("bootstrap.RecordCalls", "MILLI / 20 * 19;", "MILLI * 3;")
                     .foundBy("ONE_CLUSTER"),
-            Bug.of("arbiter", "a permit counts from the answer to a swap")
-                    .at("bootstrap.RecordCalls", "permit(written, sentNanos);", "permit(written, now);")
-                    .foundBy("ONE_CLUSTER"),
             Bug.of("arbiter", "one of two voters takes over without the record")
                     .at("bootstrap.Arbitration", "each.isSealed() && own.equals(last)", "each.isSealed()")
                     .foundBy("WRITES_KEPT", "TOKENS_RISE", "ONE_HOLDER", "SOUND"),
-            Bug.of("arbiter", "the record forgets the holders of locks")
-                    .at("bootstrap.Renewal", "QuietTimes.LEAST.max(store.reliance())", "QuietTimes.LEAST")
+            Bug.of("arbiter", "a claim forgets the quiet times of the record")
+                    .at("bootstrap.ClusterRecord", "next.quiet = former.quiet;", "")
                     .foundBy("ONE_HOLDER"),
             Bug.of("arbiter", "a claim from a backup goes on after a restart")
                     .at("bootstrap.Arbitration", "own.kind() == Kind.UNCLAIMED_COPY", "own.kind() == Kind.SEALED")
                     .foundBy("ORIGIN_NAMED"),
+            Bug.of("arbiter", "a node that joins trusts what it has read before")
+                    .at("bootstrap.Arbitration", "calls.doubt(now);", "")
+                    .foundBy("NO_FALSE_ALARM"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at("life.Generations", "life.leaveCluster(() -> files.setAside(why));", "")
                     .foundBy("PROGRESS"));
