@@ -13,13 +13,13 @@ import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.Ready.StorageAppend;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
-import io.murmuration.consensus.machine.QuietTimes;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,7 +100,8 @@ public final class ClusterRecovery {
         return directory.whileOpen(() -> recover(
                 directory,
                 new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT),
-                (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()), quiet));
+                (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()),
+                quiet));
     }
 
     /** Finds the address of a replica; null if it has none. */
@@ -109,7 +110,8 @@ public final class ClusterRecovery {
         ReplicaAddress of(GroupReplay replay, long replica);
     }
 
-    private static Recovered recover(NodeDirectory directory, NewCluster cluster, Addresses addresses, QuietTimes quiet) {
+    private static Recovered recover(
+            NodeDirectory directory, NewCluster cluster, Addresses addresses, QuietTimes quiet) {
         if (directory.standing() instanceof Standing.Initialised former) {
             try {
                 return new ClusterRecovery(directory, cluster).recover(former, addresses, quiet);

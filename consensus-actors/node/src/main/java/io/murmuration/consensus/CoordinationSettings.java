@@ -9,8 +9,8 @@ import io.murmuration.consensus.config.ConfigValidation;
 import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.node.HeapShares;
-import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.log.LogSettings;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.RaftSettings;
 import io.murmuration.consensus.store.Bounds;
 import io.murmuration.membership.SecuritySettings;
@@ -322,7 +322,8 @@ public record CoordinationSettings(
     /** Returns for how long holders rely on what they get with these settings. */
     @InternalApi
     public QuietTimes quietTimes() {
-        return new QuietTimes(locks.sessionTtl().toMillis(), client.candidateTtl().toMillis(), 0, 0);
+        return new QuietTimes(
+                locks.sessionTtl().toMillis(), client.candidateTtl().toMillis(), 0, 0);
     }
 
     /** Returns where a transient node has its record and its backups; empty if nowhere. */
@@ -566,13 +567,17 @@ public record CoordinationSettings(
                         || founders.initialMembers().isEmpty(),
                 "initial-members must be empty, because transient = on: transient nodes have no lasting names");
         require(
-                backups.every().isZero() || !backups.dir().isEmpty() || !arbiter.url().isEmpty(),
+                backups.every().isZero()
+                        || !backups.dir().isEmpty()
+                        || !arbiter.url().isEmpty(),
                 "backup.dir is empty: name the folder for the backups");
         require(
                 role == Role.CLIENT || storage.isTransient() || arbiter.url().isEmpty(),
                 "arbiter.url is only for nodes with transient = on: nodes with volumes use backup.dir");
         require(
-                role == Role.CLIENT || arbiter.lease().isZero() || !arbiter.url().isEmpty()
+                role == Role.CLIENT
+                        || arbiter.lease().isZero()
+                        || !arbiter.url().isEmpty()
                         || (storage.isTransient() && !backups.dir().isEmpty()),
                 "arbiter.lease needs a transient node with arbiter.url or backup.dir");
         require(

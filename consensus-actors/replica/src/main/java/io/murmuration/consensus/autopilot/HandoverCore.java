@@ -240,7 +240,9 @@ public final class HandoverCore {
             }
         }
 
-        /** Whatever has become of the other voter, the arbiter may still make this one the leader. */
+        /**
+         * Whatever has become of the other voter, the arbiter may still make this one the leader.
+         */
         private boolean mayTakeOver(Replica one) {
             return replicas.hasArbiter() && one.own().get().isOneOfTwo();
         }

@@ -43,7 +43,10 @@ public final class Arbitration implements Permit {
         /** Writes something else to the arbiter; answered by {@link #tested} or {@link #failed}. */
         void test();
 
-        /** Looks the seeds up for {@link #listed}, as a bootstrap does, and asks the replicas for their status. */
+        /**
+         * Looks the seeds up for {@link #listed}, as a bootstrap does, and asks the replicas for
+         * their status.
+         */
         void lookAround();
 
         /** Stores the note durably. Returns false if that has failed. */
@@ -54,7 +57,9 @@ public final class Arbitration implements Permit {
 
         void takeOver(String group, long term);
 
-        /** Stops the replicas and builds a cluster; answered by {@link #built} or {@link #notBuilt}. */
+        /**
+         * Stops the replicas and builds a cluster; answered by {@link #built} or {@link #notBuilt}.
+         */
         void build(Claim claim);
 
         /** The node may go on with what its directory has now. */
@@ -409,7 +414,9 @@ public final class Arbitration implements Permit {
         }
     }
 
-    /** Returns whether no record has ever named this cluster, which is then older than the record. */
+    /**
+     * Returns whether no record has ever named this cluster, which is then older than the record.
+     */
     public boolean isUnrecorded() {
         return calls.isKnown() && !hadRecord() && !isCurrent();
     }
@@ -472,17 +479,16 @@ public final class Arbitration implements Permit {
         if (phase == Phase.STARTING) {
             start();
         }
-        waiting =
-                switch (phase) {
-                    case STARTING -> "this node asks the arbiter whether its files are current";
-                    case FOUNDING -> seek(now);
-                    case SERVING -> serve(now);
-                    case RESTORED -> awaitFormer(now);
-                    case BUILDING -> "this node founds a cluster";
-                    case CLAIMING -> claim(now);
-                    case CLOSING -> closeRecord(now);
-                    case STOPPED -> "";
-                };
+        waiting = switch (phase) {
+            case STARTING -> "this node asks the arbiter whether its files are current";
+            case FOUNDING -> seek(now);
+            case SERVING -> serve(now);
+            case RESTORED -> awaitFormer(now);
+            case BUILDING -> "this node founds a cluster";
+            case CLAIMING -> claim(now);
+            case CLOSING -> closeRecord(now);
+            case STOPPED -> "";
+        };
         boolean reads = phase != Phase.STOPPED && phase != Phase.BUILDING;
         if (reads && calls.mayCall(now) && calls.isStale(intervalNanos(), now)) {
             calls.read(now);
@@ -531,9 +537,11 @@ public final class Arbitration implements Permit {
                     + " folder is mounted late. Nothing was deleted. Stop this instance, and start a new one");
             return true;
         } else if (record.isOver(cluster) || (own != null && own.generation() <= record.generation)) {
-            startOver(record.cluster == cluster
-                    ? "Cluster " + Long.toHexString(cluster) + " has ended, as its record says"
-                    : "Cluster " + Long.toHexString(cluster) + " was replaced by " + Long.toHexString(record.cluster));
+            startOver(
+                    record.cluster == cluster
+                            ? "Cluster " + Long.toHexString(cluster) + " has ended, as its record says"
+                            : "Cluster " + Long.toHexString(cluster) + " was replaced by "
+                                    + Long.toHexString(record.cluster));
             return true;
         }
         return false;
@@ -601,10 +609,14 @@ public final class Arbitration implements Permit {
     }
 
     private void renew(ReplicaFacts store, long now) {
-        Renewal own = renewal == null || renewal.term() != store.term() ? new Renewal(settings, store.term(), now) : renewal;
+        Renewal own =
+                renewal == null || renewal.term() != store.term() ? new Renewal(settings, store.term(), now) : renewal;
         renewal = own;
         ClusterRecord record = isCurrent() ? calls.record() : adopted(store);
-        if (record == null || record.term > store.term() || !calls.mayCall(now) || calls.isStale(2 * RENEW_NANOS, now)) {
+        if (record == null
+                || record.term > store.term()
+                || !calls.mayCall(now)
+                || calls.isStale(2 * RENEW_NANOS, now)) {
             return;
         }
         // A swap finds out as much as a read, so it takes the place of one.
@@ -755,7 +767,9 @@ public final class Arbitration implements Permit {
         return "this node founds cluster " + Long.toHexString(own.cluster());
     }
 
-    /** Continues a restored cluster, or the sealed replica of a last voter, as the next generation. */
+    /**
+     * Continues a restored cluster, or the sealed replica of a last voter, as the next generation.
+     */
     private String awaitFormer(long now) {
         ClusterRecord record = calls.record();
         boolean isSealed = Objects.requireNonNull(note).kind() == Kind.SEALED;

@@ -126,8 +126,8 @@ public final class ClusterRecord {
     }
 
     /**
-     * Returns whether one of two voters may ask to take its group over. A log without an entry of the
-     * last survivor's term may lack what that has committed.
+     * Returns whether one of two voters may ask to take its group over. A log without an entry of
+     * the last survivor's term may lack what that has committed.
      */
     public boolean letsSurvive(String group, long replica, long lastTerm) {
         Survivor last = survivors.get(group);
@@ -176,7 +176,9 @@ public final class ClusterRecord {
      */
     public static ClusterRecord decode(byte[] bytes) {
         List<String> lines = new String(bytes, StandardCharsets.UTF_8).lines().toList();
-        if (lines.size() < 2 || !lines.get(0).equals(FORMAT) || !lines.get(lines.size() - 1).equals("end")) {
+        if (lines.size() < 2
+                || !lines.get(0).equals(FORMAT)
+                || !lines.get(lines.size() - 1).equals("end")) {
             throw new IllegalArgumentException("the record is damaged, or was written by a newer release");
         }
         ClusterRecord record = new ClusterRecord();

@@ -59,8 +59,9 @@ final class Grounds {
         } else if (replicasAhead > 0) {
             return "this node waits for a more advanced replica to continue the store";
         }
-        return before.isEmpty() ? "this node prepares to found a cluster" : "this node lets " + before.get(0)
-                + ", the node with the lowest name, found the cluster";
+        return before.isEmpty()
+                ? "this node prepares to found a cluster"
+                : "this node lets " + before.get(0) + ", the node with the lowest name, found the cluster";
     }
 
     private String whyNone(Situation seen, @Nullable List<Address> seeds) {

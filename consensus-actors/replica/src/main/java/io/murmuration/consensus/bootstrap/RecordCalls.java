@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The calls of one node to the arbiter, one at a time, and what their answers prove.
  *
  * <p>A claimant waits for a whole lease on one version. So a version lets its cluster serve for
- * nearly that long from any moment at which it did not exist yet (A-2). Such a moment is the sending
- * of a call that found another version, or of the swap that wrote it.
+ * nearly that long from any moment at which it did not exist yet (A-2). Such a moment is the
+ * sending of a call that found another version, or of the swap that wrote it.
  */
 final class RecordCalls {
 
@@ -25,7 +25,9 @@ final class RecordCalls {
     /** A call counts as failed after this time, though its answer is still taken. */
     private static final long OVERDUE_NANOS = 2 * SECOND;
 
-    /** A longer time between two looks is a pause of this process, and no silence of the arbiter. */
+    /**
+     * A longer time between two looks is a pause of this process, and no silence of the arbiter.
+     */
     private static final long PAUSE_NANOS = 2 * SECOND;
 
     /** For so long an instance without a lease serves after a call that has failed. */
@@ -118,8 +120,8 @@ final class RecordCalls {
     }
 
     /**
-     * Returns for how long nobody has changed the record although the arbiter worked, up to the last
-     * call that found it; negative if there is no such time.
+     * Returns for how long nobody has changed the record although the arbiter worked, up to the
+     * last call that found it; negative if there is no such time.
      */
     long unchangedNanos() {
         return isFresh && problem.isEmpty() ? seenNanos - unchangedNanos : -1;

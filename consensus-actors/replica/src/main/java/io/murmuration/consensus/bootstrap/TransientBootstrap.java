@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a transient node joins a cluster. Without an arbiter, the nodes with the lowest names found one, and
- * every other node is a witness that it has known none. Gossip may be out of date, so the proposer
- * asks each of them. Of two proposers, the seeds of one list the other, who refuses.
+ * How a transient node joins a cluster. Without an arbiter, the nodes with the lowest names found
+ * one, and every other node is a witness that it has known none. Gossip may be out of date, so the
+ * proposer asks each of them. Of two proposers, the seeds of one list the other, who refuses.
  *
  * <p>Unlike {@link ClusterBootstrap}, a failed attempt is given up without an operator. {@code
  * docs/internals/bootstrap.md} has the numbered rules.

@@ -12,8 +12,9 @@ public interface Permit {
     Permit ALWAYS = new Permit() {};
 
     /**
-     * Returns why a leader on this node must not serve now; empty if it may. It goes on leading, but
-     * acknowledges nothing to clients, confirms no read, and neither renews nor expires a session.
+     * Returns why a leader on this node must not serve now; empty if it may. It goes on leading,
+     * but acknowledges nothing to clients, confirms no read, and neither renews nor expires a
+     * session.
      */
     default String whyNotServe(long nowNanos) {
         return "";

@@ -325,7 +325,8 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         if (built != null) {
             long cluster = files.cluster();
             process.log(
-                    Level.INFO, "cluster claimed: cluster=" + Long.toHexString(cluster) + " arbiter=" + arbiter.place());
+                    Level.INFO,
+                    "cluster claimed: cluster=" + Long.toHexString(cluster) + " arbiter=" + arbiter.place());
             arbiter.began(cluster, built.backup());
         }
         process.after(Duration.ZERO, life::refresh);

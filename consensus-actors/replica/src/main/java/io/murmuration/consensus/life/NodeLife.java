@@ -21,9 +21,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a node that may host replicas: it founds, joins or claims a cluster, serves, hands its
- * replicas over, and stops. It may go through several clusters. Pure and single-threaded; time, files
- * and network are behind its {@link NodeProcess}, {@link NodeFiles} and {@link ArbiterCalls}.
+ * The life of a node that may host replicas: it founds, joins or claims a cluster, serves, hands
+ * its replicas over, and stops. It may go through several clusters. Pure and single-threaded; time,
+ * files and network are behind its {@link NodeProcess}, {@link NodeFiles} and {@link ArbiterCalls}.
  */
 public final class NodeLife {
 
@@ -345,8 +345,8 @@ public final class NodeLife {
     }
 
     /**
-     * Saves what would be lost with this node, and stops its replicas. The last voter writes a final
-     * backup, and never serves again. A replica that was not relieved writes an ordinary one.
+     * Saves what would be lost with this node, and stops its replicas. The last voter writes a
+     * final backup, and never serves again. A replica that was not relieved writes an ordinary one.
      *
      * @param progress receives the numbers of bytes that the backup writes and reads back
      * @param hangUp closes the transport, before files that no group needs are deleted

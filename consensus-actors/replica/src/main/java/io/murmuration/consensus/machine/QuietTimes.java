@@ -18,7 +18,9 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
 
     public static final QuietTimes NONE = new QuietTimes(0, 0, 0, 0);
 
-    /** What the default settings need. A record never has less, so such grants never wait for it. */
+    /**
+     * What the default settings need. A record never has less, so such grants never wait for it.
+     */
     public static final QuietTimes LEAST = new QuietTimes(10_000, 5_000, 0, 0);
 
     public static QuietTimes of(ToLongFunction<Kind> millis) {
@@ -54,6 +56,9 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
 
     /** Returns whether no time of the other one is longer. */
     public boolean covers(QuietTimes other) {
-        return locks >= other.locks && elections >= other.elections && etcd >= other.etcd && zookeeper >= other.zookeeper;
+        return locks >= other.locks
+                && elections >= other.elections
+                && etcd >= other.etcd
+                && zookeeper >= other.zookeeper;
     }
 }

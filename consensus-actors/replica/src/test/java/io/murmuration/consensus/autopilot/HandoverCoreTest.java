@@ -2,11 +2,7 @@ package io.murmuration.consensus.autopilot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmuration.consensus.autopilot.Goal;
-import io.murmuration.consensus.autopilot.GroupCalls;
-import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
-import io.murmuration.consensus.autopilot.OwnReplica;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;

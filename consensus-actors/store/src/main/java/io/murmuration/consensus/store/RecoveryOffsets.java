@@ -85,7 +85,10 @@ record RecoveryOffsets(long startMicros, long revision, long revisions, long num
 
     /** Returns the numbering after the move of a store that is at revision {@code newest}. */
     Numbering numbering(Numbering before, long newest) {
-        return revisions == 0 ? before : new Numbering(ids == EACH_ALONE ? revision : id(before.beforeFirstId(newest)), item(before.lastItem(newest)));
+        return revisions == 0
+                ? before
+                : new Numbering(
+                        ids == EACH_ALONE ? revision : id(before.beforeFirstId(newest)), item(before.lastItem(newest)));
     }
 
     /** Moves the entry of a key. A deletion has no create revision and no version to move. */

@@ -335,7 +335,8 @@ final class NodeCommand implements Callable<Integer> {
     private ConsensusOptions consensusOptions() {
         try {
             Integer voters = expect == null && !initialMembers.isEmpty() ? (Integer) initialMembers.size() : expect;
-            return new ConsensusOptions(data, memory, voters, raft, initialMembers, client, isTransient, backupDir, arbiter);
+            return new ConsensusOptions(
+                    data, memory, voters, raft, initialMembers, client, isTransient, backupDir, arbiter);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }

@@ -48,7 +48,8 @@ class ArbiterTest {
     }
 
     private Platform platform(boolean leased, String more) {
-        return new Platform("transient = on\n" + (leased ? "arbiter.url" : "backup.dir") + " = \"" + mount + "\"\n" + more);
+        return new Platform(
+                "transient = on\n" + (leased ? "arbiter.url" : "backup.dir") + " = \"" + mount + "\"\n" + more);
     }
 
     /** Returns the setting of instances that still reach the folder when the link is broken. */
@@ -104,7 +105,8 @@ class ArbiterTest {
                 Instance survivor = platform.running.get(1 - round % 2);
                 List<WatchEvent> events = new CopyOnWriteArrayList<>();
                 survivor.coordination.kv().watch(WatchSpec.of(KeyRange.single(Bytes.of("key"))), events::add);
-                Held lock = platform.await(survivor.coordination.locks().lock("stock" + round).acquireAsync());
+                Held lock = platform.await(
+                        survivor.coordination.locks().lock("stock" + round).acquireAsync());
                 platform.await(lost.coordination.kv().put("key", "round " + round));
 
                 Duration before = platform.elapsed();
@@ -115,7 +117,9 @@ class ArbiterTest {
                 put(platform, "after");
                 platform.pass(A_WHILE);
                 assertThat(lock.isValid()).isTrue();
-                assertThat(events).filteredOn(WatchEvent.Changed.class::isInstance).hasSize(2);
+                assertThat(events)
+                        .filteredOn(WatchEvent.Changed.class::isInstance)
+                        .hasSize(2);
                 if (round % 3 == 0) {
                     platform.restart(lost);
                 } else {
@@ -138,7 +142,8 @@ class ArbiterTest {
             platform.crash(both.subList(0, 1));
             platform.pass(A_WHILE);
 
-            assertThat(platform.await(both.get(1).coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+            assertThat(platform.await(
+                            both.get(1).coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
                     .isEqualTo("kept");
         }
     }
@@ -159,7 +164,8 @@ class ArbiterTest {
             assertThat(serving).hasSize(1);
             platform.cutOff(both.subList(0, 1), false);
             platform.pass(A_WHILE.multipliedBy(3));
-            assertThat(both).allMatch(each -> read(platform, each).equals(serving.get(0).name()));
+            assertThat(both)
+                    .allMatch(each -> read(platform, each).equals(serving.get(0).name()));
             assertThat(platform.voters()).hasSize(2);
         }
     }
@@ -235,7 +241,8 @@ class ArbiterTest {
             assertThat(writes(platform, all.get(0), "within the lease")).isTrue();
 
             platform.pass(A_WHILE.multipliedBy(10));
-            Throwable refusal = platform.await(all.get(0).coordination.kv().get("key").handle((found, failure) -> failure));
+            Throwable refusal =
+                    platform.await(all.get(0).coordination.kv().get("key").handle((found, failure) -> failure));
             assertThat(refusal).hasMessageContaining("the store pauses");
             assertThat(all).allMatch(each -> each.waiting.contains("the store pauses"));
             mount(folder);
@@ -315,9 +322,11 @@ class ArbiterTest {
             platform.pass(A_WHILE.multipliedBy(10));
             assertThat(writes(platform, last, "alone")).isFalse();
 
-            long recovered = platform.await(last.coordination.recovery().recover()).clusterId();
+            long recovered =
+                    platform.await(last.coordination.recovery().recover()).clusterId();
             assertThat(writes(platform, last, "recovered")).isTrue();
-            List<Instance> former = all.subList(0, 2).stream().map(platform::restart).toList();
+            List<Instance> former =
+                    all.subList(0, 2).stream().map(platform::restart).toList();
             platform.pass(A_WHILE);
 
             assertThat(former).allMatch(each -> read(platform, each).equals("recovered"));

@@ -3,7 +3,6 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Backup.Summary;
 import io.murmuration.consensus.Coordination;
@@ -19,6 +18,7 @@ import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.machine.QuietTimes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -114,8 +114,8 @@ class BackupTest {
                     .map(each -> new ReplicaAddress(each.replica() ^ 1, each.node(), each.endpoint()))
                     .toList();
             long micros = 1_798_286_400_000_000L;
-            TransientFounding founding =
-                    new TransientFounding(77, founders, micros, () -> new ByteArrayInputStream(file), true, QuietTimes.NONE);
+            TransientFounding founding = new TransientFounding(
+                    77, founders, micros, () -> new ByteArrayInputStream(file), true, QuietTimes.NONE);
             Acceptance acceptance = new Acceptance(cluster.node(1).name(), 77, founders);
 
             cluster.nodes().forEach(cluster.faults()::crash);

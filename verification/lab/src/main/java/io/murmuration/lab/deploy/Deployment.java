@@ -166,7 +166,9 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         }
     }
 
-    /** If the former cluster goes on after a recovery, the person replaces the recovered instance. */
+    /**
+     * If the former cluster goes on after a recovery, the person replaces the recovered instance.
+     */
     void recovered(Pod pod) {
         after(90 * SECOND, () -> {
             if (pod.stays() && GenerationNote.RESTORED.equals(pod.note)) {
@@ -374,7 +376,10 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         pod.goneNanos = nowNanos();
     }
 
-    /** A node is in the middle of a founding, a claim or a handover. Faults and writes are aimed here. */
+    /**
+     * A node is in the middle of a founding, a claim or a handover. Faults and writes are aimed
+     * here.
+     */
     void moment(Node node, Count during) {
         if (random.nextInt(4) == 0 || node.life.state() == NodeLife.State.STOPPED) {
             Writer writer = writers.get(random.nextInt(WRITERS));
@@ -383,7 +388,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         troubles.moment(node, during);
     }
 
-    @Nullable Node leader() {
+    @Nullable
+    Node leader() {
         return nodes.stream()
                 .filter(node -> node.replica != null && node.replica.pilot.leads())
                 .findFirst()

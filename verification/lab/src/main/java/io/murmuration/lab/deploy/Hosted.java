@@ -144,7 +144,9 @@ final class Hosted implements LocalReplicas {
     @Override
     public void askWhetherStoreFits(Consumer<@Nullable String> then) {
         node.calls.read(
-                StoreCodec.encodeStatus(), 5 * DeployPlan.SECOND, response -> then.accept(response == null ? null : ""));
+                StoreCodec.encodeStatus(),
+                5 * DeployPlan.SECOND,
+                response -> then.accept(response == null ? null : ""));
     }
 
     @Override

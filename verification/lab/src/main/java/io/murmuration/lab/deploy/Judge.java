@@ -181,18 +181,23 @@ final class Judge {
 
     /**
      * Returns whether one of two voters is in such a pod, and may go on alone: it knows that it is
-     * one of two, its log changes no voters, and the record has not given the other one a term that it lacks.
+     * one of two, its log changes no voters, and the record has not given the other one a term that
+     * it lacks.
      */
     private boolean hasSurvivor(Cluster cluster, Predicate<Pod> counts) {
         Configuration now = cluster.configuration;
         ClusterRecord record = world.arbiter.record;
-        for (int i = 0; i < 2 && record != null && !now.isJoint() && now.voters().size() == 2; i++) {
+        for (int i = 0;
+                i < 2 && record != null && !now.isJoint() && now.voters().size() == 2;
+                i++) {
             long id = now.voters().at(i);
             Pod pod = podOf(cluster, id);
             Replica replica = pod == null || pod.node == null ? null : pod.node.replica;
             if (pod != null && replica != null && counts.test(pod) && now.equals(replica.configuration)) {
                 DurableLog log = pod.disk.log();
-                if (replica.core.raft().configurationsAhead().stream().allMatch(each -> !each.isJoint() && each.voters().equals(now.voters()))
+                if (replica.core.raft().configurationsAhead().stream()
+                                .allMatch(
+                                        each -> !each.isJoint() && each.voters().equals(now.voters()))
                         && record.letsSurvive(GroupSettings.STORE, id, log.term(log.lastIndex()))) {
                     return true;
                 }
@@ -241,7 +246,8 @@ final class Judge {
         return hasSurvivor(cluster, running::contains)
                 || running.stream()
                         .anyMatch(one -> hasMajority(
-                                cluster, pod -> running.contains(pod) && world.troubles.connects(one.place, pod.place)));
+                                cluster,
+                                pod -> running.contains(pod) && world.troubles.connects(one.place, pod.place)));
     }
 
     private boolean missesArbiter(Pod pod) {
@@ -283,8 +289,8 @@ final class Judge {
             world.after(0, this::sampleAbility);
         } else if (!record.loss().isEmpty() && world.nowNanos() - cluster(newest).unableNanos < RENEWED_NANOS) {
             Map<Long, Long> revisions = Objects.requireNonNull(backedUpBefore.get(id));
-            clusters.forEach((former, each) ->
-                    each.keptUpTo = Math.min(each.keptUpTo, former == id ? Long.MAX_VALUE : revisions.getOrDefault(former, 0L)));
+            clusters.forEach((former, each) -> each.keptUpTo =
+                    Math.min(each.keptUpTo, former == id ? Long.MAX_VALUE : revisions.getOrDefault(former, 0L)));
         }
         world.tally().add(Count.RECOVERIES, recoveries.contains(id) ? 1 : 0);
         world.tally().add(Count.CLUSTERS_FROM_REPLICA, record.state() == ClusterRecord.State.OPEN ? 1 : 0);
@@ -303,7 +309,8 @@ final class Judge {
             world.tally().add(Count.ANSWERS_OF_FORMER);
             return;
         } else if (id != newest) {
-            world.broke(new Violation(Invariant.ONE_CLUSTER, shown(id) + " answers, and " + shown(newest) + " is current"));
+            world.broke(
+                    new Violation(Invariant.ONE_CLUSTER, shown(id) + " answers, and " + shown(newest) + " is current"));
         }
         if (id == current) {
             return;
@@ -387,7 +394,9 @@ final class Judge {
         entries.forEach(each -> found.add(each.key()));
         for (Acknowledged each : writes) {
             Invariant.WRITES_KEPT.require(
-                    each.atNanos() >= beganNanos || each.revision() > cluster(each.cluster()).keptUpTo || found.contains(each.key()),
+                    each.atNanos() >= beganNanos
+                            || each.revision() > cluster(each.cluster()).keptUpTo
+                            || found.contains(each.key()),
                     () -> "cluster " + shown(cluster) + " lacks " + each.key() + ", which " + shown(each.cluster())
                             + " acknowledged at " + each.atNanos() / 1e9 + " s");
         }
@@ -407,9 +416,14 @@ final class Judge {
     }
 
     private void sample(Pod pod) {
-        Predicate<Pod> reached = other -> other.node != null && !other.node.isPaused() && world.troubles.connects(pod.place, other.place);
-        if (pod.known != 0 && !(world.plan().hasArbiter()
-                        ? isAble(pod.known) && reached.test(pod) && (hasMajority(cluster(pod.known), reached) || hasSurvivor(cluster(pod.known), pod::equals))
+        Predicate<Pod> reached = other ->
+                other.node != null && !other.node.isPaused() && world.troubles.connects(pod.place, other.place);
+        if (pod.known != 0
+                && !(world.plan().hasArbiter()
+                        ? isAble(pod.known)
+                                && reached.test(pod)
+                                && (hasMajority(cluster(pod.known), reached)
+                                        || hasSurvivor(cluster(pod.known), pod::equals))
                         : hasMajority(cluster(pod.known), reached))) {
             cutOff.merge(pod.name, SAMPLE_NANOS, Long::sum);
         }

@@ -183,7 +183,8 @@ final class Node extends Host implements NodeProcess {
     /** A person runs {@code raft recover --force} at this node. */
     void recover() {
         ask(found -> {
-            Survey.Answer best = found.hasMajority() ? null : found.mostAdvanced().orElse(null);
+            Survey.Answer best =
+                    found.hasMajority() ? null : found.mostAdvanced().orElse(null);
             if (best != null) {
                 send(best.endpoint(), chosen -> chosen.continueAlone(best.status()), () -> {});
             }
@@ -191,7 +192,9 @@ final class Node extends Host implements NodeProcess {
     }
 
     private void continueAlone(GroupStatus chosen) {
-        if (replica == null || replica.id() != chosen.replica() || !life.whyNotRecover().isEmpty()) {
+        if (replica == null
+                || replica.id() != chosen.replica()
+                || !life.whyNotRecover().isEmpty()) {
             return;
         }
         note("is recovered by a person");

@@ -156,7 +156,8 @@ final class PodFiles implements NodeFiles {
                     .best(
                             claim.former(),
                             best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
-                                if (best.isPresent() && world.arbiter.list(best.get().name()).isEmpty()) {
+                                if (best.isPresent()
+                                        && world.arbiter.list(best.get().name()).isEmpty()) {
                                     failed.accept(new IOException("the backup was deleted meanwhile"));
                                 } else {
                                     built.accept(fromBackup(claim, best));

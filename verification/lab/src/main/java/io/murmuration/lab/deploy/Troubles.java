@@ -140,9 +140,8 @@ final class Troubles {
                 world.remove(pod);
             }
         }
-        return () -> victims.stream()
-                .filter(pod -> pod.exists() && pod.node == null)
-                .forEach(world::launch);
+        return () ->
+                victims.stream().filter(pod -> pod.exists() && pod.node == null).forEach(world::launch);
     }
 
     private Runnable pause(List<Pod> victims, long nanos) {
@@ -228,7 +227,8 @@ final class Troubles {
     boolean reachesArbiter(int place) {
         return outages.stream().noneMatch(each -> isForAll(each) || side(each, place))
                 && islands.stream()
-                        .noneMatch(each -> !each.reachesArbiter() && each.places().contains(place));
+                        .noneMatch(
+                                each -> !each.reachesArbiter() && each.places().contains(place));
     }
 
     boolean isArbiterShaky() {

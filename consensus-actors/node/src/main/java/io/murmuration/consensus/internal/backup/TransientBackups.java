@@ -81,13 +81,13 @@ public final class TransientBackups {
     }
 
     /**
-     * Returns the backup with the highest revision, after reading and checking all of it. One that is
-     * newer than the record's counts only if the record's cluster has written it.
+     * Returns the backup with the highest revision, after reading and checking all of it. One that
+     * is newer than the record's counts only if the record's cluster has written it.
      *
      * @param record null if there is none
      * @return empty if there is no backup
-     * @throws IOException if the arbiter cannot be read, or that backup is damaged; the message says
-     *     what to do
+     * @throws IOException if the arbiter cannot be read, or that backup is damaged; the message
+     *     says what to do
      */
     public Optional<Best> best(@Nullable ClusterRecord record) throws IOException {
         Set<String> there = list();
@@ -196,14 +196,16 @@ public final class TransientBackups {
         Set<String> there = list();
         String name = names.of(backup);
         List<Entry> older = written(there);
-        older.removeIf(each -> each.revision() > backup.revision() || each.name().equals(name));
+        older.removeIf(
+                each -> each.revision() > backup.revision() || each.name().equals(name));
         older.sort(order(there));
         while (true) {
             try {
                 put(name, backup, progress);
                 break;
             } catch (IOException e) {
-                boolean isFull = FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded");
+                boolean isFull =
+                        FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded");
                 if (!isFull || older.size() < 2) {
                     throw e;
                 }
@@ -230,7 +232,8 @@ public final class TransientBackups {
             written.add(0, backup.writeTo(out));
             out.flush();
         });
-        try (InputStream in = new BufferedInputStream(BackupFolder.reporting(arbiter.get(name), progress), BUFFER_BYTES)) {
+        try (InputStream in =
+                new BufferedInputStream(BackupFolder.reporting(arbiter.get(name), progress), BUFFER_BYTES)) {
             if (!Backup.verify(in).equals(written.get(0))) {
                 throw new IOException(locate(name) + " reads back differently than it was written: check the disk");
             }

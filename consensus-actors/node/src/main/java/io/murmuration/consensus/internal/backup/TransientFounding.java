@@ -70,7 +70,9 @@ public record TransientFounding(
             others.addAll(load(backup, former, mostBytes));
         }
         boolean withOlder = founders.stream().anyMatch(each -> each.level() < FeatureLevel.ARBITER);
-        return former.continued(founders, new RevisionContinuation(startMicros, isFinal, withOlder ? QuietTimes.NONE : quiet, withOlder))
+        return former.continued(
+                        founders,
+                        new RevisionContinuation(startMicros, isFinal, withOlder ? QuietTimes.NONE : quiet, withOlder))
                 .snapshot();
     }
 

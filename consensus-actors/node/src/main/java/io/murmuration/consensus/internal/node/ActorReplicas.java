@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param arbiter null if the node has none
  * @param gone runs when the replicas were abandoned, and have stopped
  */
-record ActorReplicas(CoordinationActor node, ReplicaHost hosts, @Nullable ArbiterClient arbiter, Runnable gone)
+record ActorReplicas(
+        CoordinationActor node, ReplicaHost hosts, @Nullable ArbiterClient arbiter, Runnable gone)
         implements LocalReplicas {
 
     @Override

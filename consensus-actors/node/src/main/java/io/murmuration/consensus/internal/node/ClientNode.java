@@ -40,7 +40,8 @@ final class ClientNode {
 
     void tick(long nowNanos) {
         if (addresses != null) {
-            addresses.askIfDue(node.getContext(), node.client, node.settings.client().deadline(), nowNanos);
+            addresses.askIfDue(
+                    node.getContext(), node.client, node.settings.client().deadline(), nowNanos);
         }
     }
 

@@ -248,13 +248,17 @@ final class TransientStorage {
     @Nullable
     Written save(Backup last, boolean isFinal, LongConsumer progress) {
         if (isFinal) {
-            LOG.info("writing the final backup, which is lost if this process ends first: revision={}", last.revision());
+            LOG.info(
+                    "writing the final backup, which is lost if this process ends first: revision={}", last.revision());
         }
         try {
             TransientBackups all = Objects.requireNonNull(backups);
             Written written = all.save(last, progress);
             if (!isFinal) {
-                LOG.info("backup written: file={} revision={}", all.locate(written.saved().file()), last.revision());
+                LOG.info(
+                        "backup written: file={} revision={}",
+                        all.locate(written.saved().file()),
+                        last.revision());
             }
             return written;
         } catch (IOException e) {

@@ -2,26 +2,23 @@ package io.murmuration.consensus.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
-import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.internal.backup.TransientBackups.Best;
-import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
+import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
+import io.murmuration.consensus.machine.Chunks;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -76,7 +73,8 @@ class TransientBackupsTest {
     void everyByteThatIsWrittenOrReadBackCountsAsProgress() throws IOException {
         long[] moved = {0};
 
-        Path file = folder.resolve(shop(2).save(backup(7, 0), bytes -> moved[0] += bytes).saved().file());
+        Path file = folder.resolve(
+                shop(2).save(backup(7, 0), bytes -> moved[0] += bytes).saved().file());
 
         assertThat(moved[0]).isEqualTo(2 * Files.size(file));
     }
@@ -90,7 +88,9 @@ class TransientBackupsTest {
         assertThat(files()).containsExactlyInAnyOrder(name(second), name(best));
         assertThat(name(best)).isEqualTo("murmuration-shop.20260102T120030000Z.r100.i1.backup");
         save(shop(1), backup(11, 60));
-        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name(best), false, NOON.plusSeconds(30));
+        assertThat(shop(1).best(null).orElseThrow())
+                .extracting(Best::name, Best::isFinal, Best::taken)
+                .containsExactly(name(best), false, NOON.plusSeconds(30));
         assertThat(shop(1).newest()).contains(NOON.plusSeconds(30));
     }
 
@@ -122,12 +122,16 @@ class TransientBackupsTest {
     @Test
     void aBackupIsFinalUntilAClusterIsFoundedFromIt() throws IOException {
         String name = name(saveFinal(shop(1), backup(5, 0)));
-        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name, true, NOON);
+        assertThat(shop(1).best(null).orElseThrow())
+                .extracting(Best::name, Best::isFinal, Best::taken)
+                .containsExactly(name, true, NOON);
 
         shop(1).foundedFrom(name);
         shop(1).foundedFrom(name);
 
-        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name, false, NOON);
+        assertThat(shop(1).best(null).orElseThrow())
+                .extracting(Best::name, Best::isFinal, Best::taken)
+                .containsExactly(name, false, NOON);
         try (InputStream in = shop(1).open(name)) {
             assertThat(Backup.verify(in).head().taken()).isEqualTo(NOON);
         }
@@ -161,7 +165,9 @@ class TransientBackupsTest {
         Path best = save(shop(9), backup(6, 1));
         Files.write(best, new byte[0]);
 
-        assertThatIOException().isThrownBy(() -> shop(9).best(null)).withMessageContainingAll(name(best), "truncated", "move it");
+        assertThatIOException()
+                .isThrownBy(() -> shop(9).best(null))
+                .withMessageContainingAll(name(best), "truncated", "move it");
         Files.delete(best);
         assertThat(shop(9).best(null)).map(found -> found.saved().cluster()).contains(5L);
     }
@@ -170,7 +176,9 @@ class TransientBackupsTest {
     void aFileOfAnOperatorCountsByItsRevisionAndIsNeverDeleted() throws IOException {
         Path imported = folder.resolve("murmuration-shop.import.backup");
         Files.move(save(shop(1), backup(7, 0)), imported);
-        assertThat(shop(1).best(null).orElseThrow()).extracting(Best::name, Best::isFinal, Best::taken).containsExactly(name(imported), false, NOON);
+        assertThat(shop(1).best(null).orElseThrow())
+                .extracting(Best::name, Best::isFinal, Best::taken)
+                .containsExactly(name(imported), false, NOON);
         shop(1).foundedFrom(name(imported));
 
         save(shop(1), backup(8, 1));

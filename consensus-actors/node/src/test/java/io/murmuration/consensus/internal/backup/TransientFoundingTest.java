@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Bytes;
@@ -26,6 +25,7 @@ import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;

@@ -32,7 +32,8 @@ record Headline(String state, String text, List<String> advice) {
     /** @param group the answer to {@code GET /raft}; null if the node takes no part in consensus */
     static Headline of(MembershipView view, @Nullable JsonNode group) {
         Headline usual = ofCluster(view, group);
-        String problem = group == null ? "" : group.path("arbiter").path("problem").asText();
+        String problem =
+                group == null ? "" : group.path("arbiter").path("problem").asText();
         String loss = group == null ? "" : group.path("arbiter").path("loss").asText();
         List<String> advice = new ArrayList<>(usual.advice());
         if (!loss.isEmpty()) {

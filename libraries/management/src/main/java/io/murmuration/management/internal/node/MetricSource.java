@@ -2,8 +2,8 @@ package io.murmuration.management.internal.node;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
-import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.internal.node.StartingPorts;
