@@ -240,9 +240,7 @@ public final class HandoverCore {
             }
         }
 
-        /**
-         * Whatever has become of the other voter, the arbiter may still make this one the leader.
-         */
+        /** Whatever has become of the other voter, the arbiter may let this one lead. */
         private boolean mayTakeOver(Replica one) {
             return replicas.hasArbiter() && one.own().get().isOneOfTwo();
         }

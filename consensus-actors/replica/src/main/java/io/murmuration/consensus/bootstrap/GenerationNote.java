@@ -16,10 +16,7 @@ public record GenerationNote(Kind kind, long store, long generation, long cluste
     public enum Kind {
         /** A record has named the cluster. */
         RECORDED('r'),
-        /**
-         * The node has built the cluster from its replica. It must not serve before the record
-         * names it.
-         */
+        /** The node has built the cluster from its replica, and no record names it yet. */
         UNCLAIMED('u'),
         /** The same for a cluster from a backup or an empty store, which can be built again. */
         UNCLAIMED_COPY('c'),

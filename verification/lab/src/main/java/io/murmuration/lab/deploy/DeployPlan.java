@@ -77,7 +77,7 @@ record DeployPlan(
         List<Action> steps = lasting
                 ? List.of(Action.SURGE, Action.BLUE_GREEN)
                 : known.stream().filter(each -> !each.isFault()).toList();
-        // A lasting founder that is lost for good needs an operator, so it gets no CRASH, the first.
+        // A lasting founder that is lost needs an operator, so it gets no CRASH, the first one.
         List<Action> troubles = known.stream().filter(Action::isFault).toList();
         List<Fault<Action>> actions = new ArrayList<>();
         int count = 1 + random.nextInt(2);

@@ -166,9 +166,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         }
     }
 
-    /**
-     * If the former cluster goes on after a recovery, the person replaces the recovered instance.
-     */
+    /** If the former cluster goes on after a recovery, the person replaces that instance. */
     void recovered(Pod pod) {
         after(90 * SECOND, () -> {
             if (pod.stays() && GenerationNote.RESTORED.equals(pod.note)) {
@@ -376,10 +374,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         pod.goneNanos = nowNanos();
     }
 
-    /**
-     * A node is in the middle of a founding, a claim or a handover. Faults and writes are aimed
-     * here.
-     */
+    /** A node is in a founding, a claim or a handover. Faults and writes are aimed here. */
     void moment(Node node, Count during) {
         if (random.nextInt(4) == 0 || node.life.state() == NodeLife.State.STOPPED) {
             Writer writer = writers.get(random.nextInt(WRITERS));

@@ -140,7 +140,7 @@ final class Judge {
             List<String> before = names(cluster, cluster.voters);
             boolean fewer = next.voters().size()
                     < Math.min(before.size(), world.plan().goal().voters());
-            // With an arbiter, two instances drop a dead third voter, and one of them goes on alone.
+            // With an arbiter, two instances drop a dead third voter, and one goes on alone.
             if (fewer && !world.plan().hasArbiter() && before.stream().noneMatch(cutOff::containsKey)) {
                 world.broke(new Violation(
                         Invariant.VOTERS_KEPT,
@@ -181,8 +181,7 @@ final class Judge {
 
     /**
      * Returns whether one of two voters is in such a pod, and may go on alone: it knows that it is
-     * one of two, its log changes no voters, and the record has not given the other one a term that
-     * it lacks.
+     * one of two, its log changes no voters, and the record gives the other no term that it lacks.
      */
     private boolean hasSurvivor(Cluster cluster, Predicate<Pod> counts) {
         Configuration now = cluster.configuration;

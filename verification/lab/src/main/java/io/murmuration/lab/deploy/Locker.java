@@ -8,8 +8,7 @@ import java.util.List;
 
 /**
  * A client outside of the instances that takes one lock, again and again. It stays with the cluster
- * of its session, and relies on the lock for as long as its own clock says that the session is
- * valid.
+ * of its session, and relies on the lock while its own clock says that the session is valid.
  */
 final class Locker extends Host {
 

@@ -878,8 +878,8 @@ final class ReplicaHost {
     }
 
     /**
-     * Returns the facts of the replicas, the store's first; none unless that has taken part. Groups
-     * of applications may still need a take-over after the store was released.
+     * Returns the facts of the replicas, the store's first; none unless that has taken part.
+     * Groups of applications may still need a take-over after the store was released.
      */
     CompletionStage<List<ReplicaFacts>> inspect() {
         List<CompletableFuture<ReplicaFacts>> answers = new ArrayList<>();
