@@ -291,8 +291,9 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             await(() -> unsettled().isEmpty(), this::unsettled);
         }
         Writer writer = writers.get(0);
+        // The first write finds the leader, and opens a session.
         writer.write(() -> {});
-        simulation().runUntil(nowNanos() + 100 * MILLI);
+        simulation().runUntil(nowNanos() + 3 * SECOND);
         Node leader = Objects.requireNonNull(leader());
         LongSummaryStatistics messages = new LongSummaryStatistics();
         for (int i = 0; i < writes; i++) {

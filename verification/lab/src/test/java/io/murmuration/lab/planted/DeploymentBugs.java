@@ -18,8 +18,8 @@ final class DeploymentBugs {
             Bug.of("founding", "a new cluster does not continue at the clock")
                     .at(
                             "internal.backup.TransientFounding",
-                            "former.continued(founders, new RevisionContinuation(startMicros, isFinal))",
-                            "former.continued(founders, new RevisionContinuation(1, isFinal))")
+                            "new RevisionContinuation(startMicros, isFinal,",
+                            "new RevisionContinuation(1, isFinal,")
                     .foundBy("TOKENS_RISE"),
             Bug.of("handover", "the last voter acknowledges after its backup")
                     .at("group.GroupReplica", "close(\"it was the last voter, and its node stops\");", "")
