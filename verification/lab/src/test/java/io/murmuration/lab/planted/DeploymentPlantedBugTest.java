@@ -9,13 +9,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Every bug planted in foundings and handovers is found by the simulator of deployments. */
+/** Every bug planted in foundings, handovers and claims is found by the simulator of deployments. */
 @Tag("lab")
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
 @Tag("planted-bugs")
 class DeploymentPlantedBugTest {
 
-    private static final long SEEDS = 2_000;
+    private static final long SEEDS = 4_000;
 
     private final Sources sources = Sources.ofThisProject();
     private final KnownSeeds known = KnownSeeds.of(sources);
