@@ -8,6 +8,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Survivor;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
@@ -56,6 +57,9 @@ public final class Arbitration implements Permit {
         void seal(String group);
 
         void takeOver(String group, long term);
+
+        /** Asks the leader of a group, which is on this node, to let that voter lead. */
+        void transfer(String group, long voter);
 
         /**
          * Stops the replicas and builds a cluster; answered by {@link #built} or {@link #notBuilt}.
@@ -147,6 +151,9 @@ public final class Arbitration implements Permit {
     /** One of two voters misses the other after this time. */
     private static final long MISSING_NANOS = 2 * SECOND;
 
+    /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
+    private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
+
     private static final long BUILD_AGAIN_NANOS = 5 * SECOND;
     private static final int CLOSING_TRIES = 10;
 
@@ -175,6 +182,7 @@ public final class Arbitration implements Permit {
     private boolean othersHaveRecord;
 
     private long lookAroundNanos;
+    private long workedNanos;
     private long testNanos;
     private long buildNanos;
     private int closingTries;
@@ -193,6 +201,7 @@ public final class Arbitration implements Permit {
         seen = new Situation(cluster, List.of(), new Fleet("", List.of()), new Survey(List.of()));
         phase = cluster == 0 ? Phase.FOUNDING : Phase.STARTING;
         lookAroundNanos = start.nowNanos();
+        workedNanos = start.nowNanos();
         testNanos = start.nowNanos();
         buildNanos = start.nowNanos();
     }
@@ -261,7 +270,7 @@ public final class Arbitration implements Permit {
     }
 
     private long placeMark() {
-        return 1 + Math.floorMod(settings.place(), 0xff);
+        return 1L + Math.floorMod(settings.place(), 0xff);
     }
 
     private boolean hadRecord() {
@@ -571,6 +580,7 @@ public final class Arbitration implements Permit {
             unrecorded = null;
             effects.recorded(saved);
         }
+        passLeadIfCutOff(now);
         ReplicaFacts store = seen.store();
         if (store != null && store.leads()) {
             renew(store, now);
@@ -653,16 +663,43 @@ public final class Arbitration implements Permit {
             boolean mayAsk = record.letsSurvive(each.group(), each.replica(), each.lastTerm());
             if (each.isSealed() && own.equals(last)) {
                 effects.takeOver(each.group(), each.term());
-            } else if (!mayAsk || now - since < MISSING_NANOS || !calls.mayCall(now)) {
-                continue;
-            } else if (calls.isStale(SECOND, now)) {
-                calls.read(now);
-            } else if (!each.isSealed() || (last != null && last.term() >= each.term())) {
-                effects.seal(each.group());
-            } else {
-                ClusterRecord next = record.copy();
-                next.survivors.put(each.group(), own);
-                calls.swap(next, now);
+            } else if (mayAsk && now - since >= MISSING_NANOS && calls.mayCall(now)) {
+                askForVote(record, each, now);
+            }
+        }
+    }
+
+    private void askForVote(ClusterRecord record, ReplicaFacts voter, long now) {
+        Survivor last = record.survivors.get(voter.group());
+        if (calls.isStale(SECOND, now)) {
+            calls.read(now);
+        } else if (!voter.isSealed() || (last != null && last.term() >= voter.term())) {
+            effects.seal(voter.group());
+        } else {
+            ClusterRecord next = record.copy();
+            next.survivors.put(voter.group(), new Survivor(voter.replica(), voter.term()));
+            calls.swap(next, now);
+        }
+    }
+
+    /** Other voters may reach the arbiter where this node does not. */
+    private void passLeadIfCutOff(long now) {
+        ClusterRecord record = calls.record();
+        boolean leads = seen.replicas().stream().anyMatch(ReplicaFacts::leads);
+        long patience = record != null && record.leaseMillis > 0 ? record.leaseMillis * MILLI / 4 : UNLEASED_LEAD_NANOS;
+        if (!leads || calls.problem().isEmpty()) {
+            workedNanos = now;
+        } else if (now - workedNanos >= patience) {
+            workedNanos = now;
+            for (ReplicaFacts each : seen.replicas()) {
+                List<Long> others = each.voters().stream()
+                        .map(ReplicaAddress::replica)
+                        .filter(voter -> voter != each.replica())
+                        .sorted()
+                        .toList();
+                if (each.leads() && !others.isEmpty()) {
+                    effects.transfer(each.group(), others.get(random.nextInt(others.size())));
+                }
             }
         }
     }

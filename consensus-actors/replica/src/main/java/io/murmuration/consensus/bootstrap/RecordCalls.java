@@ -146,7 +146,7 @@ final class RecordCalls {
         }
         lookedNanos = now;
         if (call != Call.NONE && now - waitingSinceNanos >= OVERDUE_NANOS) {
-            problem = "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more";
+            problem = problem.isEmpty() ? "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more" : problem;
             excusedNanos = now + UNANSWERED_NANOS;
         }
     }

@@ -92,8 +92,8 @@ final class CommandPermits {
                 ? null
                 : Refusal.notPermitted(
                         Outcome.NOT_DONE,
-                        "the store takes commands once it has " + needed + " voters, and it has " + voters
-                                + ": start more instances");
+                        "a new cluster takes commands once it has had its first voters, and it has " + voters
+                                + ": start as many instances as expect says");
     }
 
     private boolean passes(Request request) {

@@ -12,6 +12,9 @@ import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.life.NodeProcess.Level;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.membership.member.Address;
+import io.murmuration.consensus.autopilot.GroupCalls;
+import io.murmuration.consensus.exchange.Request;
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Permit {
 
     private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration TRANSFER = Duration.ofSeconds(2);
     private static final Duration LATER = Duration.ofMillis(500);
 
     private final NodeLife life;
@@ -287,6 +291,18 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     @Override
     public void takeOver(String group, long term) {
         tell(replicas -> replicas.takeOver(group, term));
+    }
+
+    @Override
+    public void transfer(String group, long voter) {
+        tell(replicas -> Stream.concat(Stream.ofNullable(replicas.store()), replicas.others().stream())
+                .filter(each -> each.group().equals(group))
+                .forEach(each -> each.calls()
+                        .change(
+                                GroupCalls.LEADER,
+                                id -> new Request.TransferLeader(id, voter),
+                                TRANSFER,
+                                (done, failure, now) -> {})));
     }
 
     private void tell(Consumer<LocalReplicas> what) {

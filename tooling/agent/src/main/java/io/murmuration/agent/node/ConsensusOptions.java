@@ -59,6 +59,19 @@ public record ConsensusOptions(
         this(data, memory, expect, bind, initialMembers, client, false, null, null);
     }
 
+    /** The options of a node without {@code --arbiter}. */
+    public ConsensusOptions(
+            @Nullable Path data,
+            boolean memory,
+            @Nullable Integer expect,
+            @Nullable HostPort bind,
+            List<String> initialMembers,
+            boolean client,
+            boolean isTransient,
+            @Nullable Path backups) {
+        this(data, memory, expect, bind, initialMembers, client, isTransient, backups, null);
+    }
+
     public ConsensusOptions {
         if (client && (isTransient || backups != null)) {
             throw new IllegalArgumentException(

@@ -255,6 +255,23 @@ class ArbiterTest {
     }
 
     @Test
+    void aLeaderThatAloneCannotReachTheArbiterLetsAnotherLeadBeforeTheLeaseEnds() throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.start(1);
+            Instance other = platform.start(2, direct(true)).get(0);
+            awaitVoters(platform, 3);
+            platform.pass(A_WHILE);
+
+            breakMount();
+
+            for (int write = 0; write < 30; write++) {
+                platform.pass(Duration.ofSeconds(3));
+                assertThat(writes(platform, other, "again")).isTrue();
+            }
+        }
+    }
+
+    @Test
     void withALeaseAClusterThatIsCutOffFromEverythingStopsBeforeItsSuccessorServes() throws IOException {
         try (Platform platform = platform(true, "")) {
             List<Instance> former = platform.start(3);

@@ -43,7 +43,11 @@ public interface Arbiter extends AutoCloseable {
     /** Stores a file durably. Nobody sees it before it is whole. The heap need not hold it. */
     void put(String file, Content content) throws IOException;
 
-    /** @throws java.nio.file.NoSuchFileException if there is no such file */
+    /**
+     * Opens a file.
+     *
+     * @throws java.nio.file.NoSuchFileException if there is no such file
+     */
     InputStream get(String file) throws IOException;
 
     /** Deletes a file, if it exists. */

@@ -144,7 +144,8 @@ final class ArbiterClient implements ArbiterCalls {
                 record == null ? 0 : record.generation(),
                 record == null ? 0 : record.leaseMillis(),
                 known.problem(),
-                known.loss()));
+                known.loss(),
+                known.votersForCommands() > 0));
     }
 
     @Override

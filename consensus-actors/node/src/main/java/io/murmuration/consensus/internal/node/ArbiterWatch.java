@@ -16,8 +16,9 @@ public final class ArbiterWatch implements Extension {
      * @param leaseMillis in the record; 0 for none
      * @param problem what an operator has to mend; empty if the arbiter works
      * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
+     * @param isForming whether the cluster waits for its first voters, and takes no writes
      */
-    public record Status(String place, long generation, long leaseMillis, String problem, String loss) {}
+    public record Status(String place, long generation, long leaseMillis, String problem, String loss, boolean isForming) {}
 
     private static final ExtensionId<ArbiterWatch> ID = new ExtensionId<>() {
         @Override

@@ -8,6 +8,7 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -69,6 +70,9 @@ final class ConsensusReadiness {
             String lost = RaftRoutes.lostMajority(store);
             String why = lost.isEmpty() ? store.waiting() : lost;
             return Optional.of("no leader with a majority answers" + (why.isEmpty() ? "" : ": " + why));
+        }
+        if (store.arbiter().filter(ArbiterWatch.Status::isForming).isPresent()) {
+            return Optional.of("the new cluster takes no writes before it has its first voters");
         }
         Optional<NodeAdvertisement> unfit = advertised().filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT);
         if (unfit.isPresent() && !unfit.get().isTransient()) {
