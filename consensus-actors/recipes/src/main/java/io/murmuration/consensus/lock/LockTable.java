@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
@@ -343,7 +344,7 @@ public final class LockTable {
         closingsOf(queue).computeIfPresent(until, (then, count) -> count == 1 ? null : count - 1);
     }
 
-    private TreeMap<Long, Integer> closingsOf(Bytes queue) {
+    private NavigableMap<Long, Integer> closingsOf(Bytes queue) {
         return queue.startsWith(LockSpace.ELECTIONS.prefix()) ? closedElections : closedLocks;
     }
 
