@@ -272,6 +272,18 @@ def outage(trial: Trial) -> None:
     trial.check(len(platform.clusters) == 1, "the cluster stays the same", ", ".join(platform.clusters))
 
 
+def leader_without_arbiter(trial: Trial) -> None:
+    platform, leader = trial.platform, trial.leader()
+    network.cut_from_arbiter(leader.address)
+    leader.mount(Path("/dev/null"))
+    say(f"{leader.name}, the leader, cannot reach the arbiter")
+    platform.pause(now() + LEASE + 1)
+    trial.await_write(platform.serving)
+    trial.heal()
+    trial.await_one_cluster()
+    trial.check(len(platform.clusters) == 1, "the cluster stays the same", ", ".join(platform.clusters))
+
+
 def cut_off(trial: Trial) -> None:
     platform, former = trial.platform, list(trial.platform.serving)
     trial.leader()
@@ -309,8 +321,8 @@ def lose_majority(trial: Trial) -> None:
         trial.check("raft recover" in advice, "the survivor waits, and names the command", advice)
         done = survivor.ask("POST", "/raft/recover?force=true", seconds=30)
         trial.check(done, "the command recovers the store", done or survivor.refusals["/raft/recover"])
-    trial.excuse(safe, former)
     trial.await_write([survivor], trial.claim)
+    trial.excuse(safe, former)
     loss = trial.status(survivor).get("arbiter", {}).get("loss")
     trial.check(loss, "the survivor says that writes may be lost", loss)
     for each in victims:
@@ -430,6 +442,7 @@ SCENARIOS = {
     "lose-one-of-two": Scenario(lose_one_of_two, 2, 1, TAKEOVER),
     "split-two": Scenario(split_two, 2, 1, TAKEOVER),
     "outage": Scenario(outage, 3, 3, 60, pause_without_lease=10),
+    "leader-without-arbiter": Scenario(leader_without_arbiter, 3, 3, TAKEOVER, pause_without_lease=5),
     "cut-off": Scenario(cut_off, 3, 3, 45, pause_without_lease=5),
     "lose-majority": Scenario(lose_majority, 3, 3, 45),
     "twin": Scenario(twin, 1, 1, 5),

@@ -58,5 +58,9 @@ def cut(addresses: Iterable[str], but_for: Iterable[str] = ()) -> None:
     )
 
 
+def cut_from_arbiter(address: str) -> None:
+    nft(f"add rule ip platform cut ct mark {group_of(address)} ct original ip daddr {ARBITER} drop")
+
+
 def heal() -> None:
     nft("flush chain ip platform cut")
