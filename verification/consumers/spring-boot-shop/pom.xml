@@ -28,6 +28,7 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
+    <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-fencing</artifactId></dependency>
     <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-spring-boot-starter</artifactId></dependency>
   </dependencies>

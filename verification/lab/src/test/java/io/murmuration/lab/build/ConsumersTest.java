@@ -155,6 +155,20 @@ class ConsumersTest {
     }
 
     @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void twoShopsWithNothingButTheirDatabaseOutliveEachOtherTenTimes(@TempDir Path folder, TestReporter reporter)
+            throws Exception {
+        Optional<Path> postgres = PostgresServer.programs();
+        assumeTrue(postgres.isPresent(), "PostgreSQL is not installed");
+        Path jar = CONSUMERS.resolve("spring-boot-shop/target/app.jar");
+
+        try (PostgresServer database = PostgresServer.start(postgres.get());
+                ShopInstances instances = new ShopInstances(jar, database.url(), folder)) {
+            reporter.publishEntry("two shops", new ShopScenario(instances, database).playLosses(10));
+        }
+    }
+
+    @Test
     void theTestsOfTheSpringModulePassWithSpringBoot3() throws Exception {
         maven("test", "-f", CONSUMERS.resolve("spring-boot-3/pom.xml").toString(), "-Dmurmuration.pool.runs=1");
     }

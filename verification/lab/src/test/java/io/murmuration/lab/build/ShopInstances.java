@@ -37,6 +37,7 @@ final class ShopInstances implements AutoCloseable {
     final List<Instance> serving = new CopyOnWriteArrayList<>();
 
     private final List<Instance> all = new ArrayList<>();
+    private final List<Instance> lost = new ArrayList<>();
     private final Path jar;
     private final String database;
     private final Path folder;
@@ -125,10 +126,17 @@ final class ShopInstances implements AutoCloseable {
         serving.remove(0).process().destroy();
     }
 
+    /** Kills an instance. Its address stays listed until the next one starts. */
+    void lose(Instance instance) {
+        serving.remove(instance);
+        instance.process().destroyForcibly().onExit().join();
+        lost.add(instance);
+    }
+
     /** Waits for those that were told to stop. */
     void awaitEnds() throws IOException, InterruptedException {
         for (Instance each : all) {
-            if (!serving.contains(each)) {
+            if (!serving.contains(each) && !lost.contains(each)) {
                 assertThat(each.process().waitFor(GRACE.toSeconds(), TimeUnit.SECONDS))
                         .as("%s ends within its grace period", each.host())
                         .isTrue();

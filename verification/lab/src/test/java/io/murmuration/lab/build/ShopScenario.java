@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -23,13 +24,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /**
- * Rolling updates of the shop, a scale to zero and back, while a customer orders. Each order has an
- * amount of its own. Preorders wait in their queue until the instances after the zero take them.
+ * Instances of the shop are replaced or lost while a customer orders. Each order has an amount of
+ * its own. Preorders wait in their queue until the instances after a scale to zero take them.
  */
 final class ShopScenario {
 
     private static final int SIZE = 3;
     private static final int LINES_SHOWN = 300;
+    private static final Duration TAKEOVER = Duration.ofSeconds(20);
 
     private static final String BOOKED = "SELECT amount FROM delivery WHERE token IS NOT NULL";
 
@@ -51,6 +53,51 @@ final class ShopScenario {
 
     /** Returns the figures of the run. Each update replaces all instances. */
     String play(int updates) throws Exception {
+        return play(() -> {
+            deploy(updates);
+            assertThat(failures).as("failures at instances that stay").isEmpty();
+            return "";
+        });
+    }
+
+    /** Two instances with the database as their arbiter lose the older and the newer one in turn. */
+    String playLosses(int losses) throws Exception {
+        return play(() -> {
+            instances.start(2, onlyDatabase(false));
+            List<Long> pauses = new ArrayList<>();
+            for (int loss = 0; loss < losses; loss++) {
+                awaitBookings();
+                instances.lose(instances.serving.get(loss % 2));
+                pauses.add(millisUntilAnOrder());
+                instances.start(1, onlyDatabase(false));
+            }
+            assertThat(pauses).as("milliseconds without the store").allMatch(each -> each <= TAKEOVER.toMillis());
+            scaleToZero();
+            instances.start(1, onlyDatabase(true));
+            awaitBookings();
+            return "; the store served again after " + pauses + " ms";
+        });
+    }
+
+    private static String[] onlyDatabase(boolean takesPreorders) {
+        return new String[] {
+            "--murmuration.consensus.expect=1",
+            "--murmuration.consensus.backup.dir=",
+            "--murmuration.consensus.arbiter.url=datasource",
+            "--shop.preorders=" + takesPreorders
+        };
+    }
+
+    private long millisUntilAnOrder() {
+        long since = System.nanoTime();
+        Awaitility.await("the survivor takes an order")
+                .atMost(ShopInstances.PATIENCE)
+                .until(() -> order(instances.serving.get(0), amounts.incrementAndGet()));
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    }
+
+    /** @param steps return their own figures */
+    private String play(Callable<String> steps) throws Exception {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE account AS SELECT 0::BIGINT AS balance");
@@ -61,10 +108,10 @@ final class ShopScenario {
         ScheduledExecutorService customer = Executors.newSingleThreadScheduledExecutor();
         try {
             Future<?> ordering = customer.scheduleWithFixedDelay(this::order, 0, 50, TimeUnit.MILLISECONDS);
-            deploy(updates);
+            String figures = steps.call();
             ordering.cancel(false);
             customer.submit(() -> {}).get();
-            return judge();
+            return judge() + figures;
         } catch (Exception | AssertionError e) {
             List<String> logs = instances.logs().stream()
                     .filter(line -> !line.contains("\tat "))
@@ -88,15 +135,18 @@ final class ShopScenario {
             instances.awaitEnds();
             awaitBookings();
         }
-        for (int i = 0; i < SIZE; i++) {
+        scaleToZero();
+        instances.start(SIZE, "--shop.preorders=true");
+        awaitBookings();
+    }
+
+    private void scaleToZero() throws IOException, InterruptedException, SQLException {
+        while (!instances.serving.isEmpty()) {
             instances.stopOldest();
         }
         instances.awaitEnds();
         assertThat(preorders).isNotEmpty();
         assertThat(numbers("SELECT amount FROM delivery")).doesNotContainAnyElementsOf(preorders);
-
-        instances.start(SIZE, "--shop.preorders=true");
-        awaitBookings();
     }
 
     private void order() {
@@ -106,12 +156,19 @@ final class ShopScenario {
         }
         long amount = amounts.incrementAndGet();
         Instance instance = serving.get((int) (amount % serving.size()));
-        boolean later = amount % 11 == 0;
-        if (instances.ask(instance, "POST", (later ? "/preorders/" : "/orders/") + amount)) {
-            (later ? preorders : orders).add(amount);
-        } else if (instances.serving.contains(instance)) {
+        if (!order(instance, amount) && instances.serving.contains(instance)) {
             failures.add("order " + amount + " at " + instance.host());
         }
+    }
+
+    /** Returns whether the instance has taken the order. */
+    private boolean order(Instance instance, long amount) {
+        boolean later = amount % 11 == 0;
+        boolean isTaken = instances.ask(instance, "POST", (later ? "/preorders/" : "/orders/") + amount);
+        if (isTaken) {
+            (later ? preorders : orders).add(amount);
+        }
+        return isTaken;
     }
 
     /** Waits until further orders are taken, and all until then are booked. */
@@ -139,7 +196,6 @@ final class ShopScenario {
                 .as("the error of the balance")
                 .containsExactly(0L);
         assertThat(numbers(FALLING_TOKENS)).as("tokens after a higher one").isEmpty();
-        assertThat(failures).as("failures at instances that stay").isEmpty();
         List<String> logs = instances.logs();
         assertThat(logs)
                 .filteredOn(line -> line.contains("final backup written"))
