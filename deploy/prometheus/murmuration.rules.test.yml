@@ -415,3 +415,16 @@ tests:
             exp_annotations:
               summary: The copy of site cut in east is too old
               description: Its instances have left the failover. `murmuration sites` says why.
+
+  - interval: 1m
+    input_series:
+      - {series: 'murmuration_arbiter_works{job="bad",instance="a"}', values: '1x7 0x12'}
+      - {series: 'murmuration_arbiter_works{job="brief",instance="a"}', values: '1x9 0 1x9'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationArbiterFails
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a cannot use its arbiter
+              description: "With a lease, the store pauses if no voter can. `murmuration raft status` at this node says why."

@@ -188,6 +188,14 @@ groups:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "After that, the other nodes refuse it. Make new keys for it."
 
+      - alert: MurmurationArbiterFails
+        expr: murmuration_arbiter_works == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its arbiter"
+          description: "With a lease, the store pauses if no voter can. `murmuration raft status` at this node says why."
+
       - alert: MurmurationQueueStalls
         expr: |
           max by (job, queue) (murmuration_queue_dead) > 0

@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -29,7 +30,7 @@ public final class GroupAdmin {
      * While this key is in the store, the autopilot is paused; the value says why. It is an
      * ordinary key: it can be watched, or bound to a lease so that the pause ends with its owner.
      */
-    public static final String AUTOPILOT_PAUSED = "murmuration/autopilot/paused";
+    public static final String AUTOPILOT_PAUSED = GroupCalls.PAUSE;
 
     private static final int WHY_CHARACTERS_MOST = 200;
 

@@ -12,6 +12,7 @@ import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.consensus.internal.node.StartingPorts;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.zookeeper.internal.port.Sockets;
 import java.io.IOException;
@@ -76,6 +77,9 @@ public final class ZooKeeperPort implements Extension {
     public CompletionStage<InetSocketAddress> start() {
         if (started.compareAndSet(false, true)) {
             StartingPorts.get(system).opens("ZooKeeper");
+            StartingPorts.get(system)
+                    .allows(QuietTimes.of(
+                            QuietTimes.Kind.ZOOKEEPER, settings.server().maxTimeoutMillis()));
             system.dispatchers().lookup(Aside.WORK).execute(this::open);
         }
         return address.minimalCompletionStage();

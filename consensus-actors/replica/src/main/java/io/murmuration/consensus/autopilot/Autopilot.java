@@ -282,7 +282,8 @@ public final class Autopilot {
                     other.name() + " becomes a voter: it shares an arbiter with " + leader.name());
         }
         if (voters.size() == 2
-                && leader.tenure().arbiterMark() != other.tenure().arbiterMark()) {
+                && !shares
+                && (leader.tenure().findsRecord() || other.tenure().findsRecord())) {
             return because(
                     leave(0, other), other.name() + " becomes a learner: it shares no arbiter with " + leader.name());
         }

@@ -12,6 +12,9 @@ public interface GroupCalls {
     /** In place of an endpoint: the call goes to whichever replica leads. */
     String LEADER = "";
 
+    /** The key of the store that {@link #readPause} reads. */
+    String PAUSE = "murmuration/autopilot/paused";
+
     /** The input that ends a call. It comes later, on the thread of the core. */
     interface Then<T> {
 

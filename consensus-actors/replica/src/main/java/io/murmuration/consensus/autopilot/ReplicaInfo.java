@@ -38,6 +38,11 @@ public record ReplicaInfo(
         public Tenure(boolean leaves, boolean isTransient, boolean gone, boolean named) {
             this(leaves, isTransient, gone, named, 0);
         }
+
+        /** A mark without its low byte only says that there should be a record. */
+        boolean findsRecord() {
+            return (arbiterMark & 0xff) != 0;
+        }
     }
 
     /** A replica of {@link Tenure#LASTING}. */
@@ -71,7 +76,7 @@ public record ReplicaInfo(
 
     /** Returns whether both nodes have read the same record, so that either can go on alone. */
     boolean sharesArbiter(ReplicaInfo other) {
-        return tenure.arbiterMark() != 0 && tenure.arbiterMark() == other.tenure.arbiterMark();
+        return tenure.findsRecord() && tenure.arbiterMark() == other.tenure.arbiterMark();
     }
 
     boolean isAbsent() {

@@ -7,8 +7,8 @@ import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Survivor;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
-import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
@@ -120,9 +120,20 @@ public final class Arbitration implements Permit {
      * @param note is stored with its logs
      * @param former the record that it follows; null if there is none
      * @param fromReplica whether it continues the node's own replica, or else the best backup
+     * @param replica that of the store, if a more advanced backup may take its place
      * @param quiet for which it grants nothing, unless its state has every write
      */
-    public record Claim(GenerationNote note, @Nullable ClusterRecord former, boolean fromReplica, QuietTimes quiet) {
+    public record Claim(
+            GenerationNote note,
+            @Nullable ClusterRecord former,
+            boolean fromReplica,
+            @Nullable ReplicaFacts replica,
+            QuietTimes quiet) {
+
+        /** Returns whether a backup, which the record need not name, has more than the replica. */
+        public boolean prefers(Saved backup) {
+            return replica != null && former != null && !isAhead(replica, former.cluster, backup);
+        }
 
         /** Returns whether an empty store lacks nothing: no cluster has acknowledged anything. */
         public boolean mayBeginEmpty() {
@@ -145,6 +156,9 @@ public final class Arbitration implements Permit {
         CLOSING,
         STOPPED
     }
+
+    private static final String MISSING = "its record is missing: mount the folder. If the record is lost, stop all"
+            + " instances, and start new ones with empty data directories";
 
     private static final long RENEW_NANOS = 5 * SECOND;
 
@@ -194,7 +208,9 @@ public final class Arbitration implements Permit {
             Settings settings, long cluster, @Nullable GenerationNote note, RandomGenerator random, Start start) {
         this.settings = settings;
         this.random = random;
-        this.note = cluster == 0 ? null : note;
+        // What another arbiter has recorded says nothing about this one.
+        boolean hasMoved = note != null && note.kind() == Kind.RECORDED && note.place() != settings.place();
+        this.note = cluster == 0 || hasMoved ? null : note;
         effects = start.effects();
         calls = new RecordCalls(effects, random, start.nowNanos());
         grounds = new Grounds(settings, calls);
@@ -249,12 +265,17 @@ public final class Arbitration implements Permit {
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem();
         } else if (record == null) {
-            return hadRecord() ? "its record is missing: mount the folder, or replace the instances one by one" : "";
+            return hadRecord() ? MISSING : "";
         }
         return note != null
                 ? "its record has gone back to generation " + record.generation
                 : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one: give deployments"
                         + " that share an arbiter different cluster names";
+    }
+
+    /** Returns whether the problem is only a call that takes long. */
+    public boolean isSlow() {
+        return calls.problem().equals(RecordCalls.SLOW);
     }
 
     /** Returns where this cluster comes from, if it may lack acknowledged writes; else empty. */
@@ -263,10 +284,17 @@ public final class Arbitration implements Permit {
         return record != null && isCurrent() ? record.loss : "";
     }
 
-    /** Returns what two instances have in common if they have read the same record; else 0. */
+    /**
+     * Returns what this node tells the others about the record. The high byte says where it is, and
+     * the low one which it is, if the node finds it. With a lease, every member passes on that
+     * there is one. So no newcomer with a folder that is not mounted creates a second (A-11).
+     */
     public long mark() {
         ClusterRecord record = calls.record();
-        return record == null || !isCurrent() ? 0 : placeMark() << 8 | (record.store & 0xff);
+        if (record != null && isCurrent()) {
+            return placeMark() << 8 | (1L + Math.floorMod(record.store, 0xff));
+        }
+        return settings.leaseMillis() > 0 && hadRecord() ? placeMark() << 8 : 0;
     }
 
     private long placeMark() {
@@ -416,7 +444,7 @@ public final class Arbitration implements Permit {
         phase = Phase.CLOSING;
         unrecorded = backup;
         closingTries = 0;
-        if (store(GenerationNote.of(Kind.SEALED, Objects.requireNonNull(calls.record())))) {
+        if (store(GenerationNote.of(Kind.SEALED, settings.place(), Objects.requireNonNull(calls.record())))) {
             proceed(now);
         } else {
             endClosing(false);
@@ -542,8 +570,9 @@ public final class Arbitration implements Permit {
         String named = "cluster " + Long.toHexString(cluster);
         if (own != null && own.store() != record.store) {
             phase = Phase.STOPPED;
-            effects.stop(named + " has stopped, because the arbiter now has the record of another store, as when a"
-                    + " folder is mounted late. Nothing was deleted. Stop this instance, and start a new one");
+            effects.stop(
+                    named + " has stopped, because the arbiter now has the record of another store, as when a"
+                            + " folder is mounted late. Nothing was deleted. Stop this instance, and start one with an empty data directory");
             return true;
         } else if (record.isOver(cluster) || (own != null && own.generation() <= record.generation)) {
             startOver(
@@ -572,8 +601,8 @@ public final class Arbitration implements Permit {
             return "";
         }
         ClusterRecord record = calls.record();
-        if (record != null && isCurrent() && note == null) {
-            store(GenerationNote.of(Kind.RECORDED, record));
+        if (record != null && isCurrent() && !noteOf(record).equals(note)) {
+            store(noteOf(record));
         }
         Saved saved = unrecorded;
         if (saved != null && (record == null ? isUnrecorded() : saved.equals(record.backup))) {
@@ -612,6 +641,10 @@ public final class Arbitration implements Permit {
         }
     }
 
+    private GenerationNote noteOf(ClusterRecord record) {
+        return GenerationNote.of(Kind.RECORDED, settings.place(), record);
+    }
+
     private boolean store(GenerationNote next) {
         boolean isStored = effects.note(next);
         note = isStored ? next : note;
@@ -641,13 +674,21 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         boolean hasGoneBack = record != null && own != null;
-        boolean isFree = calls.isKnown() && (record == null ? !hadRecord() : record.state == State.CLOSED);
+        boolean isFree =
+                calls.isKnown() && (record == null ? !hadRecord() && seesAll(store) : record.state == State.CLOSED);
         if (store.level() < FeatureLevel.ARBITER || !(hasGoneBack || isFree)) {
             return null;
         }
         ClusterRecord next = ClusterRecord.after(record, seen.cluster(), random.nextLong());
         next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
         return next;
+    }
+
+    /** A voter that this node does not see may know a record. */
+    private boolean seesAll(ReplicaFacts store) {
+        return store.voters().stream()
+                .map(voter -> seen.fleet().named(voter.node()))
+                .allMatch(each -> each != null && each.member().isLive() && each.holds(seen.cluster()));
     }
 
     /** The arbiter gives its vote to one of two voters. */
@@ -713,7 +754,12 @@ public final class Arbitration implements Permit {
             return "this node joins a cluster";
         } else if (why.isEmpty() && now - buildNanos >= 0 && calls.mayCall(now) && !calls.isStale(2 * SECOND, now)) {
             ReplicaFacts own = seen.store();
-            build(own != null && record != null && record.state == State.OPEN && isAhead(own, record.backup), false);
+            build(
+                    own != null
+                            && record != null
+                            && record.state == State.OPEN
+                            && isAhead(own, seen.cluster(), record.backup),
+                    false);
             return "this node founds a cluster";
         }
         return why.isEmpty() ? whyNotBuilt() : why;
@@ -740,8 +786,8 @@ public final class Arbitration implements Permit {
         }
     }
 
-    private boolean isAhead(ReplicaFacts own, @Nullable Saved backup) {
-        if (backup == null || backup.cluster() != seen.cluster()) {
+    private static boolean isAhead(ReplicaFacts own, long cluster, @Nullable Saved backup) {
+        if (backup == null || backup.cluster() != cluster) {
             return own.lastIndex() > 0;
         }
         return own.lastTerm() != backup.term() ? own.lastTerm() > backup.term() : own.lastIndex() >= backup.index();
@@ -757,11 +803,16 @@ public final class Arbitration implements Permit {
         claimed = next;
         Kind kind = fromReplica ? Kind.UNCLAIMED : Kind.UNCLAIMED_COPY;
         note = new GenerationNote(
-                kind, next.store, next.generation, next.cluster, Objects.toString(calls.version(), ""));
+                kind,
+                settings.place(),
+                next.store,
+                next.generation,
+                next.cluster,
+                Objects.toString(calls.version(), ""));
         phase = Phase.BUILDING;
         renewal = null;
         missing.clear();
-        effects.build(new Claim(note, former, fromReplica, next.quiet));
+        effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
     }
 
     private ClusterRecord first(@Nullable ClusterRecord former, long cluster) {
@@ -780,7 +831,7 @@ public final class Arbitration implements Permit {
             return "this node has built a cluster, and waits for the arbiter: " + calls.problem();
         } else if (record != null && isCurrent()) {
             claimed = null;
-            store(GenerationNote.of(Kind.RECORDED, record));
+            store(noteOf(record));
             phase = Phase.SERVING;
             effects.start();
             return "";

@@ -7,10 +7,11 @@ import java.nio.charset.StandardCharsets;
  * What the directory of a transient node says about its cluster and the record. Files without a
  * note are those of a cluster that the node has never found in a record.
  *
+ * @param place a hash of where the arbiter is
  * @param store the lasting id in that record
  * @param version of the record against which an unclaimed cluster is swapped in; empty for none
  */
-public record GenerationNote(Kind kind, long store, long generation, long cluster, String version) {
+public record GenerationNote(Kind kind, int place, long store, long generation, long cluster, String version) {
 
     /** The letter is on disk. */
     public enum Kind {
@@ -32,11 +33,13 @@ public record GenerationNote(Kind kind, long store, long generation, long cluste
         }
     }
 
-    /** The note that a restore or a recovery leaves. */
-    public static final GenerationNote RESTORED = new GenerationNote(Kind.RESTORED, 0, 0, 0, "");
+    private static final int NUMBER_BYTES = Integer.BYTES + 3 * Long.BYTES;
 
-    static GenerationNote of(Kind kind, ClusterRecord record) {
-        return new GenerationNote(kind, record.store, record.generation, record.cluster, "");
+    /** The note that a restore or a recovery leaves. */
+    public static final GenerationNote RESTORED = new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "");
+
+    static GenerationNote of(Kind kind, int place, ClusterRecord record) {
+        return new GenerationNote(kind, place, record.store, record.generation, record.cluster, "");
     }
 
     /** Returns whether the node has built the cluster, and has not found it in the record yet. */
@@ -46,8 +49,9 @@ public record GenerationNote(Kind kind, long store, long generation, long cluste
 
     public byte[] encode() {
         byte[] text = version.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(1 + 3 * Long.BYTES + text.length)
+        return ByteBuffer.allocate(1 + NUMBER_BYTES + text.length)
                 .put((byte) kind.letter)
+                .putInt(place)
                 .putLong(store)
                 .putLong(generation)
                 .putLong(cluster)
@@ -61,11 +65,12 @@ public record GenerationNote(Kind kind, long store, long generation, long cluste
      * @throws IllegalArgumentException if it is none
      */
     public static GenerationNote decode(ByteBuffer in) {
-        byte letter = in.remaining() > 3 * Long.BYTES ? in.get() : 0;
+        byte letter = in.remaining() > NUMBER_BYTES ? in.get() : 0;
         for (Kind kind : Kind.values()) {
             if (kind.letter == letter) {
                 return new GenerationNote(
                         kind,
+                        in.getInt(),
                         in.getLong(),
                         in.getLong(),
                         in.getLong(),

@@ -25,6 +25,8 @@ final class RecordCalls {
     /** A call counts as failed after this time, though its answer is still taken. */
     private static final long OVERDUE_NANOS = 2 * SECOND;
 
+    static final String SLOW = "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more";
+
     /**
      * A longer time between two looks is a pause of this process, and no silence of the arbiter.
      */
@@ -146,7 +148,7 @@ final class RecordCalls {
         }
         lookedNanos = now;
         if (call != Call.NONE && now - waitingSinceNanos >= OVERDUE_NANOS) {
-            problem = problem.isEmpty() ? "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more" : problem;
+            problem = problem.isEmpty() ? SLOW : problem;
             excusedNanos = now + UNANSWERED_NANOS;
         }
     }

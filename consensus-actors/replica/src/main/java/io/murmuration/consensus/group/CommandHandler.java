@@ -205,7 +205,8 @@ final class CommandHandler {
 
     /** Proposes the commands of this turn as one batch. Called after all inputs of the turn. */
     void propose() {
-        if ((context.gate.hasArbiter() || permits.waiting() > 0) && context.proposes() && queue.count() > 0) {
+        boolean mayWait = context.gate.hasArbiter() || !context.gate.isOpen() || permits.waiting() > 0;
+        if (mayWait && context.proposes() && queue.count() > 0) {
             permits.sort(queue);
             countQueuedBytes();
         }

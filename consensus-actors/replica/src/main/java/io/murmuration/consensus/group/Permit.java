@@ -9,7 +9,17 @@ import io.murmuration.consensus.machine.QuietTimes;
 public interface Permit {
 
     /** The permit of a node without an arbiter. */
-    Permit ALWAYS = new Permit() {};
+    Permit ALWAYS = new Permit() {
+        @Override
+        public boolean hasArbiter() {
+            return false;
+        }
+    };
+
+    /** Returns whether one of two voters may take its group over. */
+    default boolean hasArbiter() {
+        return true;
+    }
 
     /**
      * Returns why a leader on this node must not serve now; empty if it may. It goes on leading,

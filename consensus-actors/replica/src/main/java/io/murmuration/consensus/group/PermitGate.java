@@ -54,7 +54,7 @@ final class PermitGate {
     }
 
     boolean hasArbiter() {
-        return !permit.equals(Permit.ALWAYS);
+        return permit.hasArbiter();
     }
 
     /** Asks the permit. Called at the start of each turn. */

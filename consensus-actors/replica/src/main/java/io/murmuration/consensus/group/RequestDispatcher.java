@@ -5,6 +5,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.WatchService;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,7 +202,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     public void answer(long origin, Request request, boolean confirmed) {
         if (!confirmed) {
             context.redirectToLeader(origin, request.id());
-        } else if (!context.gate.isOpen()) {
+        } else if (!context.gate.isOpen() && !isAboutVoters(request)) {
             context.gate.hold(origin, request);
         } else if (request instanceof Request.Query query) {
             queryExecutor.answerInTurn(origin, query);
@@ -212,6 +213,11 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         } else {
             sessions.list(origin, request.id());
         }
+    }
+
+    private boolean isAboutVoters(Request request) {
+        return request instanceof Request.Query query
+                && context.state.machine().isAboutVoters(ByteBuffer.wrap(query.question()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.life;
 
+import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.bootstrap.Arbitration;
 import io.murmuration.consensus.bootstrap.Arbitration.Claim;
 import io.murmuration.consensus.bootstrap.Arbitration.Phase;
@@ -7,20 +8,19 @@ import io.murmuration.consensus.bootstrap.Arbitration.Situation;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.GenerationNote;
+import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.life.NodeProcess.Level;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.membership.member.Address;
-import io.murmuration.consensus.autopilot.GroupCalls;
-import io.murmuration.consensus.exchange.Request;
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link Arbitration} of a transient node, through all clusters that it belongs to. */
@@ -109,7 +109,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         if (!isUnfit) {
             core.entered(cluster, process.nowNanos());
             GenerationNote known = core.note();
-            if (known != null && files.note() == null) {
+            if (known != null && !known.equals(files.note())) {
                 note(known);
             }
         }
@@ -172,6 +172,8 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
             problem = core.problem();
             if (problem.isEmpty()) {
                 process.log(Level.INFO, "the arbiter works again: arbiter=" + arbiter.place());
+            } else if (core.isSlow()) {
+                process.log(Level.WARN, "the arbiter is slow: arbiter=" + arbiter.place() + " reason=" + problem);
             } else {
                 process.log(
                         Level.ERROR, "the arbiter does not work: arbiter=" + arbiter.place() + " reason=" + problem);

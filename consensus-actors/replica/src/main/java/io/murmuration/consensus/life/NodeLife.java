@@ -71,6 +71,7 @@ public final class NodeLife {
     private Order order = Order.STAY;
     private String failure = "";
     private @Nullable Stay stay;
+    private StayPermit permit = new StayPermit(Permit.ALWAYS);
     private @Nullable Handover handover;
 
     /** They outlast their stay until they have stopped. */
@@ -154,6 +155,9 @@ public final class NodeLife {
         if (stay != null) {
             stay.view(discovered, fleet, generations);
         }
+        if (stay != null && permit.endsBeside(stay.cluster(), discovered)) {
+            waiting(waiting);
+        }
         process.locate(stay == null ? 0 : stay.cluster(), discovered);
         if (stay != null && isTransient() && (state() == State.JOINING || state() == State.SERVING)) {
             keepSpares(stay);
@@ -169,7 +173,8 @@ public final class NodeLife {
             // No record decides about this cluster, now or after a change of the settings.
             attempt(() -> files.note(null));
         }
-        LocalReplicas hosts = process.newReplicas(generations == null ? Permit.ALWAYS : generations);
+        permit = new StayPermit(generations == null ? Permit.ALWAYS : generations);
+        LocalReplicas hosts = process.newReplicas(permit);
         replicas = hosts;
         hosts.setLeaving(order != Order.STAY);
         if (generations != null && generations.takeBuilt()) {
@@ -455,6 +460,9 @@ public final class NodeLife {
     }
 
     private String whyNotReady() {
+        if (stay != null && !permit.whyEnded().isEmpty()) {
+            return permit.whyEnded();
+        }
         return generations == null || generations.waiting().isEmpty() ? waiting : generations.waiting();
     }
 

@@ -8,8 +8,10 @@ import io.murmuration.consensus.log.LogRefusedException.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,26 @@ public final class NodeDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw refused(
                     directory.toString(), Reason.UNREADABLE, "cannot be created or read: " + FileErrors.text(e), e);
+        }
+    }
+
+    /**
+     * Returns whether a directory has a replica whose note passes a test, which gets null for none.
+     * It changes and locks nothing, so a node may use the directory meanwhile.
+     */
+    @InternalApi
+    public static boolean hasReplica(Path directory, Predicate<@Nullable GenerationNote> test) {
+        if (!Files.isRegularFile(directory.resolve(NODE).resolve(IDENTITY))) {
+            return false;
+        }
+        try {
+            Disk folder = new NodeStorage.Real(directory).folder(NODE);
+            return test.test(
+                    folder.list().contains(GENERATION)
+                            ? GenerationNote.decode(NodeFile.read(folder, GENERATION))
+                            : null);
+        } catch (IOException | LogException | IllegalArgumentException changedOrDamaged) {
+            return false;
         }
     }
 

@@ -103,6 +103,14 @@ public interface StateMachine {
     }
 
     /**
+     * Returns whether a query only decides how the group changes its voters. A leader answers it
+     * without a permit too, so that replicas can be relieved and replaced meanwhile.
+     */
+    default boolean isAboutVoters(ByteBuffer query) {
+        return false;
+    }
+
+    /**
      * Returns the longest time of each kind for which present holders and waiters may rely on this
      * state, and former holders on an earlier one. The leader asks every few seconds.
      *

@@ -24,6 +24,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GoneVoters {
 
+    /** What lets the store go on without a person. */
+    public enum Help {
+        NONE,
+        /** One of two voters goes on alone. */
+        ARBITER,
+        /** The store also recovers from any lost majority. */
+        LEASE
+    }
+
     /** The command that makes a new cluster of the running nodes. */
     public static final String COMMAND = "`murmuration raft recover --force`";
 
@@ -195,7 +204,7 @@ public final class GoneVoters {
     }
 
     /** Returns which voters are gone and what repairs that; empty while a majority answers. */
-    public String text() {
+    public String text(Help help) {
         if (gone.isEmpty()) {
             return "";
         }
@@ -210,8 +219,16 @@ public final class GoneVoters {
         }
         String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
         String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";
-        return "the store has lost its majority: " + which + verb + " gone (" + String.join(", ", each)
-                + "). Start the voters again if they still have their directories; nothing is lost then. "
+        String lost = "the store has lost its majority: " + which + verb + " gone (" + String.join(", ", each) + "). ";
+        String again = "Start the voters again if they still have their directories; nothing is lost then. ";
+        if (help != Help.NONE && voters.size() == 2 && gone.size() == 1) {
+            return lost + "One of the two goes on by itself within seconds, if it reaches the arbiter"
+                    + (help == Help.LEASE ? "" : ". If neither does, and the other is gone for good, run " + COMMAND);
+        } else if (help == Help.LEASE) {
+            return lost + again + "Otherwise the store continues by itself, from the most advanced replica or backup";
+        }
+        return lost
+                + again
                 + (gone.stream().anyMatch(this::mayRun)
                         ? "They may still work while this node is cut off: a recovery then makes a second cluster. "
                         : "")

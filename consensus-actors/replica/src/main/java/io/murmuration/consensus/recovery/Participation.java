@@ -65,11 +65,9 @@ public final class Participation {
      * Returns whether this node leaves its cluster for one that continues it.
      *
      * @param hasLog whether it has entries, which would be set aside
-     * @param leaderless whether its own cluster was just found without a leader
      */
-    public boolean follows(long successor, boolean hasLog, boolean leaderless, long nowNanos) {
-        boolean named = successor == next || ClusterIdLineage.continues(successor, next);
-        return (named && isHeld(nowNanos)) || (leaderless && (named || !hasLog));
+    public boolean follows(long successor, boolean hasLog) {
+        return successor == next || ClusterIdLineage.continues(successor, next) || !hasLog;
     }
 
     /** The cluster has a leader again: what an earlier recovery has named counts no longer. */

@@ -6,6 +6,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.LogAccount;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.recovery.GoneVoters.Help;
 import io.murmuration.consensus.recovery.Survey.Answer;
 import io.murmuration.consensus.wire.Handshake;
 import java.util.List;
@@ -79,15 +80,17 @@ class RecoveryRulesTest {
         List<String> asked = List.of("h:1", "h:2", "h:3");
         for (int i = 0; i < 4; i++) {
             voters.surveyed(asked, List.of(), survey(answer(1, 2, 5, true)));
-            assertThat(voters.text()).isEmpty();
+            assertThat(voters.text(Help.NONE)).isEmpty();
         }
 
         voters.surveyed(asked, List.of(), survey(answer(1, 2, 5, true)));
 
-        assertThat(voters.text()).contains("(n2 does not answer, n3 does not answer)", "this node is cut off");
+        assertThat(voters.text(Help.NONE)).contains("(n2 does not answer, n3 does not answer)", "this node is cut off");
 
         voters.surveyed(asked, List.of("h:2", "h:3"), survey(answer(1, 2, 5, true)));
-        assertThat(voters.text()).contains("lost its majority").doesNotContain("cut off");
+        assertThat(voters.text(Help.NONE)).contains("lost its majority").doesNotContain("cut off");
+        assertThat(voters.text(Help.ARBITER)).contains(GoneVoters.COMMAND);
+        assertThat(voters.text(Help.LEASE)).contains("continues by itself").doesNotContain(GoneVoters.COMMAND);
     }
 
     @Test
@@ -96,7 +99,7 @@ class RecoveryRulesTest {
 
         voters.surveyed(List.of("h:1", "h:2", "h:3"), List.of("h:2", "h:3"), survey(answer(1, 2, 5, true)));
 
-        assertThat(voters.text()).contains("(n2 does not run, n3 does not run)");
+        assertThat(voters.text(Help.NONE)).contains("(n2 does not run, n3 does not run)");
     }
 
     @Test
@@ -131,15 +134,14 @@ class RecoveryRulesTest {
     void aLogIsGivenUpOnlyForTheClusterThatARecoveryHasNamed() {
         Participation node = new Participation();
         long later = Participation.HOLD_NANOS;
-        assertThat(node.follows(SECOND, true, true, 0)).isFalse();
-        assertThat(node.follows(SECOND, false, false, 0)).isFalse();
-        assertThat(node.follows(SECOND, false, true, 0)).isTrue();
+        assertThat(node.follows(SECOND, true)).isFalse();
+        assertThat(node.follows(SECOND, false)).isTrue();
 
         node.hold(SECOND, 0);
-        assertThat(node.follows(RIVAL, true, true, 0)).isFalse();
-        assertThat(node.follows(SECOND, true, true, later)).isTrue();
+        assertThat(node.follows(RIVAL, true)).isFalse();
+        assertThat(node.follows(SECOND, true)).isTrue();
 
         node.leaderFound(later);
-        assertThat(node.follows(SECOND, true, true, later)).isFalse();
+        assertThat(node.follows(SECOND, true)).isFalse();
     }
 }

@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
+import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.barrier.BarrierMessages;
 import io.murmuration.consensus.barrier.BarrierStoreCommand;
 import io.murmuration.consensus.barrier.BarrierTable;
@@ -302,6 +303,11 @@ public final class Store implements StateMachine, History {
         } catch (CoordinationException unreadable) {
             return QuietTimes.NONE;
         }
+    }
+
+    @Override
+    public boolean isAboutVoters(ByteBuffer query) {
+        return query.equals(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(Bytes.of(GroupCalls.PAUSE)))));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -272,6 +273,84 @@ class ArbiterTest {
     }
 
     @Test
+    void whileTheStorePausesAnInstanceStillHandsItsVoteOver() throws IOException {
+        try (Platform platform = platform(true, "")) {
+            platform.start(4);
+            awaitVoters(platform, 3);
+            put(platform, "kept");
+            Instance voter = platform.named(platform.voters().get(0));
+            breakMount();
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(platform.stop(List.of(voter))).isLessThan(Duration.ofSeconds(15));
+
+            assertThat(platform.voters()).hasSize(3).doesNotContain(voter.name());
+            mount(folder);
+            assertThat(read(platform, newest(platform))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void withALeaseNewcomersThatFindAnEmptyMountPointCreateNoSecondRecord() throws IOException {
+        try (Platform platform = platform(true, "")) {
+            platform.start(3);
+            Path covered = Files.createDirectory(top.resolve("covered"));
+            mount(covered);
+            platform.pass(Duration.ofSeconds(10));
+
+            for (int rolled = 0; rolled < 6; rolled++) {
+                platform.launch(1, "");
+                platform.pass(A_WHILE);
+                platform.stop(platform.running.subList(0, 1));
+            }
+
+            assertThat(covered).isDirectoryNotContaining("glob:**.record@record");
+            assertThat(platform.running).allMatch(each -> each.waiting.contains("its record is missing"));
+            mount(folder);
+            platform.pass(A_WHILE);
+            assertThat(writes(platform, newest(platform), "again")).isTrue();
+        }
+    }
+
+    @Test
+    void instancesThatKeepTheirFilesMoveToAnotherArbiter() throws IOException {
+        try (Platform platform = platform(false, "")) {
+            platform.start(3);
+            put(platform, "kept");
+            Path other = Files.createDirectory(top.resolve("other"));
+
+            for (Instance each : List.copyOf(platform.running)) {
+                platform.crash(List.of(each));
+                platform.restart(each, "murmuration.consensus.arbiter.url = \"" + other + "\"");
+                platform.pass(A_WHILE);
+            }
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            assertThat(read(platform, newest(platform))).isEqualTo("kept");
+            assertThat(other).isDirectoryContaining("glob:**.record@record");
+            assertThat(platform.running).allMatch(each -> status(each).problem().isEmpty());
+        }
+    }
+
+    @Test
+    void aReplicaThatLagsContinuesFromABackupThatTheRecordDoesNotName() {
+        try (Platform platform = platform(true, "backup.every = 1 hour")) {
+            List<Instance> all = platform.start(3);
+            platform.pass(A_WHILE);
+            Instance last = all.get(2);
+            platform.cutOff(List.of(last), true);
+            platform.await(all.get(0).coordination.kv().put("key", "only in a backup"));
+            platform.crash(all.subList(1, 2));
+
+            platform.stop(all.subList(0, 1));
+            platform.pass(A_WHILE.multipliedBy(4));
+
+            assertThat(read(platform, last)).isEqualTo("only in a backup");
+            assertThat(status(last).loss()).contains("the backup");
+        }
+    }
+
+    @Test
     void withALeaseAClusterThatIsCutOffFromEverythingStopsBeforeItsSuccessorServes() throws IOException {
         try (Platform platform = platform(true, "")) {
             List<Instance> former = platform.start(3);
@@ -348,6 +427,37 @@ class ArbiterTest {
 
             assertThat(former).allMatch(each -> read(platform, each).equals("recovered"));
             assertThat(platform.status().clusterId()).isEqualTo(recovered);
+        }
+    }
+
+    @Test
+    void aRecoveryIsRefusedWhileVotersThatSeemDeadRenewTheRecordAndWhileTheArbiterIsAway() throws IOException {
+        try (Platform platform = platform(false, "")) {
+            Instance alone = platform.start(3).get(2);
+            platform.cutOff(List.of(alone), true);
+            platform.pass(A_WHILE.multipliedBy(3));
+            Supplier<Throwable> refusal =
+                    () -> platform.await(alone.coordination.recovery().recover().handle((done, failure) -> failure));
+
+            assertThat(refusal.get()).hasMessageContaining("a leader has renewed the record");
+            breakMount();
+            platform.pass(A_WHILE);
+            assertThat(refusal.get()).hasMessageContaining("a recovery needs the arbiter");
+        }
+    }
+
+    @Test
+    void aFounderNamesTheFolderThatItCannotUseAndGoesOnWhenThatIsMended() throws IOException {
+        try (Platform platform = platform(false, "expect = 1")) {
+            breakMount();
+            Instance first = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+            assertThat(first.waiting).contains("waits for the arbiter", mount.toString());
+
+            mount(folder);
+
+            platform.await(first.joined);
+            assertThat(writes(platform, first, "first")).isTrue();
         }
     }
 

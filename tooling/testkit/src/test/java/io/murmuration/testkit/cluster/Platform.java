@@ -99,8 +99,12 @@ final class Platform implements AutoCloseable {
 
     /** Starts the process of a crashed instance again, with its disk. */
     Instance restart(Instance crashed) {
+        return restart(crashed, "");
+    }
+
+    Instance restart(Instance crashed, String more) {
         listed.add(Links.address(crashed.number));
-        return run(crashed.number, crashed.disk.afterCrash(), "");
+        return run(crashed.number, crashed.disk.afterCrash(), more);
     }
 
     private Instance run(int number, MemoryDirectory disk, String more) {

@@ -21,8 +21,10 @@ import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
@@ -343,20 +345,59 @@ class RunningRecoveryTest {
     }
 
     @Test
-    void aMajorityBehindAPartitionGivesUpNothing() {
+    void aMajorityBehindAPartitionStopsServingWhenItHearsOfTheRecoveryAndKeepsItsLogs() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             cluster.faults().isolate(cluster.node(3));
             cluster.time().advance(Duration.ofSeconds(15));
             assertThat(lostMajority(cluster, 3)).contains("(node-1 does not answer, node-2 does not answer)");
             put(cluster, 1, "behind");
-            recover(cluster, 3);
+            Recovered done = recover(cluster, 3);
 
             cluster.faults().heal();
             cluster.time().advance(Duration.ofSeconds(40));
 
-            assertThat(has(cluster, 2, "behind")).isTrue();
+            assertThatThrownBy(() -> put(cluster, 1, "beside")).hasMessageContaining("was recovered as");
+            assertThatThrownBy(() -> has(cluster, 2, "behind")).hasMessageContaining("was recovered as");
             assertThat(has(cluster, 3, "behind")).isFalse();
-            assertThatThrownBy(() -> recover(cluster, 1)).hasMessageContaining("it runs beside cluster");
+            assertThat(clusterOf(cluster, 2)).isEqualTo(done.formerClusterId());
+
+            // The admin prefers the former cluster.
+            crash(cluster, 3, 1, 2);
+            cluster.faults().restart(cluster.node(1));
+            cluster.faults().restart(cluster.node(2));
+            assertThat(has(cluster, 2, "behind")).isTrue();
+        }
+    }
+
+    @Test
+    void aPortWaitsForTheLongestSessionThatItsSettingsAllow() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            StartingPorts.get(cluster.node(3).system()).allows(QuietTimes.of(QuietTimes.Kind.ZOOKEEPER, 600_000));
+            crash(cluster, 1, 2);
+            recover(cluster, 3);
+            cluster.time().advance(Duration.ofSeconds(5));
+
+            QuietTimes left =
+                    cluster.await(cluster.node(3).coordination().admin().quietTimes(ReadMode.LINEARIZABLE));
+
+            assertThat(left.zookeeper()).isBetween(580_000L, 600_000L);
+        }
+    }
+
+    @Test
+    void aFormerMajorityFollowsWhenTheCommandIsRepeatedThere() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            crash(cluster, 1, 2);
+            Recovered done = recover(cluster, 3);
+            put(cluster, 3, "new");
+            cluster.faults().restart(cluster.node(1));
+            cluster.faults().restart(cluster.node(2));
+            cluster.time().advance(Duration.ofSeconds(20));
+            assertThatThrownBy(() -> put(cluster, 2, "beside")).hasMessageContaining("was recovered as");
+
+            assertThat(recover(cluster, 1).clusterId()).isEqualTo(done.clusterId());
+
+            assertThat(has(cluster, 1, "new")).isTrue();
         }
     }
 

@@ -145,25 +145,34 @@ final class PodFiles implements NodeFiles {
             pod.note = claim.note();
             node.after(node.random.nextLong(WORK_NANOS), () -> then.accept(done));
         };
-        if (claim.fromReplica()) {
+        Runnable fromReplica = () -> {
             boolean isWhole = pod.note != null && pod.note.kind() == Kind.SEALED;
             slowly(Count.FAULTS_IN_CLAIM, () -> {
                 continueLog(cluster, claim.quiet());
                 built.accept(new Built(null, isWhole ? "" : "the replica of " + pod));
             });
+        };
+        Consumer<Optional<Best>> fromBest = best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
+            if (best.isPresent() && world.arbiter.list(best.get().name()).isEmpty()) {
+                failed.accept(new IOException("the backup was deleted meanwhile"));
+            } else {
+                built.accept(fromBackup(claim, best));
+            }
+        });
+        ArbiterLink arbiter = Objects.requireNonNull(node.arbiter);
+        if (!claim.fromReplica()) {
+            arbiter.best(claim.former(), fromBest, why -> failed.accept(new IOException(why)));
+        } else if (claim.replica() == null) {
+            fromReplica.run();
         } else {
-            Objects.requireNonNull(node.arbiter)
-                    .best(
-                            claim.former(),
-                            best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
-                                if (best.isPresent()
-                                        && world.arbiter.list(best.get().name()).isEmpty()) {
-                                    failed.accept(new IOException("the backup was deleted meanwhile"));
-                                } else {
-                                    built.accept(fromBackup(claim, best));
-                                }
-                            }),
-                            why -> failed.accept(new IOException(why)));
+            Consumer<Optional<Best>> fromBetter = best -> {
+                if (best.map(Best::saved).filter(claim::prefers).isPresent()) {
+                    fromBest.accept(best);
+                } else {
+                    fromReplica.run();
+                }
+            };
+            arbiter.best(claim.former(), fromBetter, why -> fromReplica.run());
         }
     }
 

@@ -22,7 +22,7 @@ record StoreCalls(Calls calls, BooleanSupplier runs) implements GroupCalls {
     /** Nothing pauses the autopilot here, but the read needs a majority. */
     @Override
     public void readPause(Duration within, Then<String> then) {
-        byte[] query = StoreCodec.encode(Op.Range.of(Bytes.of("paused")));
+        byte[] query = StoreCodec.encode(Op.Range.of(Bytes.of(PAUSE)));
         calls.read(query, within.toNanos(), response -> pass(null, then));
     }
 

@@ -62,6 +62,11 @@ final class ObservedStore implements StateMachine {
     }
 
     @Override
+    public boolean isAboutVoters(ByteBuffer query) {
+        return store.isAboutVoters(query);
+    }
+
+    @Override
     public long dueNanos() {
         return store.dueNanos();
     }

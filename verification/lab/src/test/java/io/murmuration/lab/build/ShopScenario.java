@@ -60,7 +60,9 @@ final class ShopScenario {
         });
     }
 
-    /** Two instances with the database as their arbiter lose the older and the newer one in turn. */
+    /**
+     * Two instances with the database as their arbiter lose the older and the newer one in turn.
+     */
     String playLosses(int losses) throws Exception {
         return play(() -> {
             instances.start(2, onlyDatabase(false));

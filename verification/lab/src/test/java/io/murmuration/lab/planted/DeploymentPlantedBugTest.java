@@ -9,7 +9,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Every bug planted in foundings, handovers and claims is found by the simulator of deployments. */
+/**
+ * Every bug planted in foundings, handovers and claims is found by the simulator of deployments.
+ */
 @Tag("lab")
 @Execution(ExecutionMode.CONCURRENT) // each bug has its own copy of the classes
 @Tag("planted-bugs")

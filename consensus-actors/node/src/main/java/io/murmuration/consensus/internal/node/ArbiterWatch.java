@@ -18,7 +18,8 @@ public final class ArbiterWatch implements Extension {
      * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
      * @param isForming whether the cluster waits for its first voters, and takes no writes
      */
-    public record Status(String place, long generation, long leaseMillis, String problem, String loss, boolean isForming) {}
+    public record Status(
+            String place, long generation, long leaseMillis, String problem, String loss, boolean isForming) {}
 
     private static final ExtensionId<ArbiterWatch> ID = new ExtensionId<>() {
         @Override

@@ -28,6 +28,7 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.recovery.GoneVoters.Help;
 import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consensus.transport.Transport;
@@ -434,7 +435,16 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     @Override
     public QuietTimes quietTimes() {
-        return settings.quietTimes();
+        QuietTimes ofPorts = StartingPorts.get(getContext().getSystem()).quietTimes();
+        return settings.quietTimes().max(help() == Help.NONE ? ofPorts : QuietTimes.NONE);
+    }
+
+    @Override
+    public Help help() {
+        if (settings.arbiterUrl().isEmpty()) {
+            return Help.NONE;
+        }
+        return settings.arbiter().lease().isZero() ? Help.ARBITER : Help.LEASE;
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.murmuration.consensus.internal.node;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Premises;
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -17,12 +19,19 @@ import io.murmuration.membership.Recording;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.security.PrivateFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The directory and the transports of the settings. Transports are opened on the thread of the
@@ -54,22 +63,67 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
         MembershipSettings.Network network = membership().network();
         String host = network.advertiseHost().isEmpty() ? network.bindHost() : network.advertiseHost();
         String name = membership().name();
-        String key = membership().swim().cluster() + "+" + (name.isEmpty() ? host + ":" + network.bindPort() : name);
+        String cluster = fileName(membership().swim().cluster() + "+");
+        String file = cluster + fileName(name.isEmpty() ? host + ":" + network.bindPort() : name);
         boolean unique =
                 !name.isEmpty() || (network.bindPort() != 0 && network.transport() == MembershipSettings.Transport.UDP);
+        boolean takesAny = name.isEmpty() && !settings.arbiterUrl().isEmpty();
         Path folder = ownFolder();
-        for (int number = 1; ; number++) {
-            try {
-                String file = URLEncoder.encode(key, StandardCharsets.UTF_8)
-                        .replace("%2B", "+")
-                        .replace("%3A", "+")
-                        .replace("*", "%2A");
-                return open(folder.resolve(unique ? file : file + "+" + number));
-            } catch (LogRefusedException e) {
-                if (unique || e.reason() != LogRefusedException.Reason.LOCKED) {
-                    throw e;
-                }
+        for (Path left : takesAny ? leftBehind(folder, cluster, file) : List.<Path>of()) {
+            Optional<NodeDirectory> free = openIfFree(left);
+            if (free.isPresent()) {
+                return free.get();
             }
+        }
+        if (unique && !takesAny) {
+            return open(folder.resolve(file));
+        }
+        return IntStream.iterate(unique ? 0 : 1, number -> number + 1)
+                .mapToObj(number -> openIfFree(folder.resolve(number == 0 ? file : file + "+" + number)))
+                .filter(Optional::isPresent)
+                .findFirst()
+                .orElseThrow()
+                .orElseThrow();
+    }
+
+    private static String fileName(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("%2B", "+")
+                .replace("%3A", "+")
+                .replace("*", "%2A");
+    }
+
+    /**
+     * Returns the directories of nameless nodes that have a replica under the record of this node's
+     * arbiter, its own first. The record says whether they are current, so any node may take them.
+     */
+    private List<Path> leftBehind(Path folder, String cluster, String own) {
+        int place;
+        try (Arbiter arbiter = Arbiters.open(settings.arbiterUrl(), system)) {
+            place = arbiter.toString().hashCode();
+        }
+        Pattern nameless = Pattern.compile(Pattern.quote(cluster) + ".*\\+\\d+");
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.filter(each ->
+                            nameless.matcher(each.getFileName().toString()).matches())
+                    .filter(each -> NodeDirectory.hasReplica(
+                            each, note -> each.endsWith(own) || (note != null && note.place() == place)))
+                    .sorted(Comparator.comparing((Path each) -> !each.endsWith(own))
+                            .thenComparing(Path::toString))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(folder + " cannot be read: " + FileErrors.text(e), e);
+        }
+    }
+
+    private Optional<NodeDirectory> openIfFree(Path path) {
+        try {
+            return Optional.of(open(path));
+        } catch (LogRefusedException e) {
+            if (e.reason() != LogRefusedException.Reason.LOCKED) {
+                throw e;
+            }
+            return Optional.empty();
         }
     }
 

@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.murmuration.consensus.machine.QuietTimes;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +23,8 @@ public final class StartingPorts implements Extension {
 
     private final SortedMap<String, String> reasons = new TreeMap<>();
 
+    private QuietTimes quietTimes = QuietTimes.NONE;
+
     private StartingPorts() {}
 
     /** Returns those of a node. */
@@ -32,6 +35,16 @@ public final class StartingPorts implements Extension {
     /** Notes that the port for the clients of this product opens. */
     public synchronized void opens(String product) {
         reasons.put(product, "it is opening");
+    }
+
+    /** Notes for how long the settings of a port let its clients rely on their sessions. */
+    public synchronized void allows(QuietTimes times) {
+        quietTimes = quietTimes.max(times);
+    }
+
+    /** Returns the longest of those times, which counts where no record has the real ones. */
+    synchronized QuietTimes quietTimes() {
+        return quietTimes;
     }
 
     /** Notes why a port does not serve; empty if it does. */

@@ -44,17 +44,23 @@ final class TransientStorage {
     private final LogSettings log;
     private final long mostBytes;
     private final QuietTimes ofSettings;
+    private final StartingPorts ports;
     private final @Nullable TransientBackups backups;
 
     /** What {@link #origin} has found. */
     private volatile Optional<Best> best = Optional.empty();
 
-    TransientStorage(CoordinationSettings settings, NodeDirectory directory, @Nullable TransientBackups backups) {
+    TransientStorage(
+            CoordinationSettings settings,
+            NodeDirectory directory,
+            @Nullable TransientBackups backups,
+            StartingPorts ports) {
         this.directory = directory;
         this.backups = backups;
         log = directory.isInHeap() ? settings.log().inHeap() : settings.log();
         mostBytes = settings.heap().ofReplica(true, directory.isInHeap()).mostBytes();
         ofSettings = settings.quietTimes();
+        this.ports = ports;
     }
 
     /** Returns where the directory is, for messages. */
@@ -119,7 +125,8 @@ final class TransientStorage {
             accept(acceptance);
             Origin origin = Objects.requireNonNull(acceptance.origin());
             began(acceptance.clusterId(), origin.backup());
-            createLogs(acceptance, node, origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings);
+            createLogs(
+                    acceptance, node, origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings.max(ports.quietTimes()));
             return logOrigin(origin, best, true);
         });
     }
@@ -136,7 +143,23 @@ final class TransientStorage {
 
     /** Replaces the files by those of a cluster whose only voter is this node. Logs are closed. */
     Built build(Claim claim, ReplicaAddress self, long wallMicros) throws IOException {
-        return whileOpen(() -> claim.fromReplica() ? fromReplica(claim, self) : fromBackup(claim, self, wallMicros));
+        return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
+                ? fromReplica(claim, self)
+                : fromBackup(claim, self, wallMicros));
+    }
+
+    private boolean hasBetterBackup(Claim claim) {
+        try {
+            return claim.replica() != null
+                    && Objects.requireNonNull(backups)
+                            .best(claim.former())
+                            .map(Best::saved)
+                            .filter(claim::prefers)
+                            .isPresent();
+        } catch (IOException e) {
+            LOG.warn("the replica continues, as no backup can be compared with it: reason={}", e.getMessage());
+            return false;
+        }
     }
 
     private Built fromReplica(Claim claim, ReplicaAddress self) {

@@ -61,7 +61,11 @@ final class VoterNode implements NodeProcess {
                         place,
                         membership.settings().swim().cluster(),
                         settings.backups().keep());
-        TransientStorage storage = new TransientStorage(settings, directory, backups);
+        TransientStorage storage = new TransientStorage(
+                settings,
+                directory,
+                backups,
+                StartingPorts.get(node.getContext().getSystem()));
         arbiter = place == null ? null : new ArbiterClient(node, place, Objects.requireNonNull(backups), storage);
         CoordinationSettings.Arbiter wanted = settings.arbiter();
         life = new NodeLife(

@@ -73,6 +73,8 @@ public final class NodeRecovery {
         /** Returns for how long holders rely on what they get with the node's settings. */
         QuietTimes quietTimes();
 
+        GoneVoters.Help help();
+
         /** Continues as after a start, in that cluster, from what the directory says now. */
         void startOver(long clusterId);
     }
@@ -238,14 +240,12 @@ public final class NodeRecovery {
             tell(
                     participation.isHeld(replicas.nowNanos())
                             ? lostMajority
-                            : own.voters().text());
-        } else if (participation.follows(successor, hasLog(own), own.isLeaderless(), replicas.nowNanos())) {
+                            : own.voters().text(node.help()));
+        } else if (participation.follows(successor, hasLog(own))) {
             follow(successor);
-        } else if (own.isLeaderless()) {
+        } else {
             tell("cluster " + hex(cluster) + " was recovered as " + hex(successor) + " without this node, which keeps"
                     + " its log. Run " + GoneVoters.COMMAND + " at this node: it sets its files aside and follows");
-        } else {
-            tell("");
         }
     }
 

@@ -80,21 +80,15 @@ final class RecoveryRun {
             Survey survey = replies.survey(former);
             reached = new TreeSet<>(
                     survey.answers().stream().map(Survey.Answer::endpoint).toList());
-            if (survey.hasMajority()) {
-                String why = "a majority of the voters of cluster " + hex(former) + " answers: " + insteadOfRecovery();
+            // The majority of a cluster that was recovered serves no more.
+            if (survey.hasMajority() && peers.get().successorOf(former) == 0) {
+                String why =
+                        "a majority of the voters of cluster " + hex(former) + " answers: there is nothing to recover";
                 fail(Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why);
             } else if (!isRefused(replies)) {
                 then.accept(survey);
             }
         });
-    }
-
-    private String insteadOfRecovery() {
-        long successor = peers.get().successorOf(former);
-        return successor == 0
-                ? "there is nothing to recover"
-                : "it runs beside cluster " + hex(successor) + ", which was recovered from it. Stop the nodes of one"
-                        + " of them, and start them with empty directories";
     }
 
     private void choose(Survey survey) {

@@ -13,6 +13,7 @@ import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
+import io.murmuration.consensus.recovery.GoneVoters;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
@@ -83,6 +84,11 @@ class NodeRecoveryTest {
         @Override
         public String whyNotRecover() {
             return "";
+        }
+
+        @Override
+        public GoneVoters.Help help() {
+            return GoneVoters.Help.NONE;
         }
 
         @Override

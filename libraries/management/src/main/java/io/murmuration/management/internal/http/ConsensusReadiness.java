@@ -7,8 +7,8 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
-import io.murmuration.membership.member.MembershipView;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.membership.member.MembershipView;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -74,6 +74,10 @@ final class ConsensusReadiness {
         if (store.arbiter().filter(ArbiterWatch.Status::isForming).isPresent()) {
             return Optional.of("the new cluster takes no writes before it has its first voters");
         }
+        String waiting = store.waiting();
+        if (!waiting.isEmpty() && (hasNeverFoundRecord(store) || isRefused(store))) {
+            return Optional.of(waiting);
+        }
         Optional<NodeAdvertisement> unfit = advertised().filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT);
         if (unfit.isPresent() && !unfit.get().isTransient()) {
             return Optional.empty(); // a learner that the store has outgrown is a client
@@ -87,6 +91,18 @@ final class ConsensusReadiness {
         return store.isClient() || clientIn == leader.get().clusterId()
                 ? Optional.empty()
                 : behind(store, leader.get());
+    }
+
+    /** A rollout must not replace the instances that can renew the lease by those that cannot. */
+    private static boolean hasNeverFoundRecord(ClusterStore store) {
+        return store.arbiter()
+                .filter(known -> known.generation() == 0 && !known.problem().isEmpty())
+                .isPresent();
+    }
+
+    /** A leader without a permit still describes its group. */
+    private static boolean isRefused(ClusterStore store) throws InterruptedException {
+        return answer(store.status()).isEmpty();
     }
 
     private Optional<NodeAdvertisement> advertised() {

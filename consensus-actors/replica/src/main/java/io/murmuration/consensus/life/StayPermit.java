@@ -1,0 +1,62 @@
+package io.murmuration.consensus.life;
+
+import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.group.Permit;
+import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
+import java.util.List;
+
+/**
+ * The permit of the replicas of one {@link Stay}. It ends for good when the node hears that its
+ * cluster was recovered as another: that this one falls silent later would prove nothing.
+ */
+final class StayPermit implements Permit {
+
+    private final Permit ofRecord;
+    private String whyEnded = "";
+
+    StayPermit(Permit ofRecord) {
+        this.ofRecord = ofRecord;
+    }
+
+    /** Returns whether it has ended just now. */
+    boolean endsBeside(long cluster, List<DiscoveredNode> members) {
+        for (DiscoveredNode member : members) {
+            NodeAdvertisement other = member.nodeAdvertisement();
+            if (whyEnded.isEmpty()
+                    && other.state() == NodeAdvertisement.State.INITIALISED
+                    && ClusterIdLineage.continues(other.clusterId(), cluster)) {
+                whyEnded = "cluster " + Long.toHexString(cluster) + " serves no more, because it was recovered as "
+                        + Long.toHexString(other.clusterId());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns empty while it has not ended. */
+    String whyEnded() {
+        return whyEnded;
+    }
+
+    @Override
+    public boolean hasArbiter() {
+        return ofRecord.hasArbiter();
+    }
+
+    @Override
+    public String whyNotServe(long nowNanos) {
+        return whyEnded.isEmpty() ? ofRecord.whyNotServe(nowNanos) : whyEnded;
+    }
+
+    @Override
+    public int votersForCommands() {
+        return ofRecord.votersForCommands();
+    }
+
+    @Override
+    public boolean mayGrant(QuietTimes reliance, long nowNanos) {
+        return ofRecord.mayGrant(reliance, nowNanos);
+    }
+}
