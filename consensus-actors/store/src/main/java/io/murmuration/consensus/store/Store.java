@@ -1,6 +1,7 @@
 package io.murmuration.consensus.store;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
