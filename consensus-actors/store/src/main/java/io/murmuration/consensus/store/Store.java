@@ -1,11 +1,11 @@
 package io.murmuration.consensus.store;
 
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.barrier.BarrierMessages;
 import io.murmuration.consensus.barrier.BarrierStoreCommand;

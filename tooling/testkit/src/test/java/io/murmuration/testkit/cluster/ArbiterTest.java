@@ -300,15 +300,17 @@ class ArbiterTest {
 
             for (int rolled = 0; rolled < 6; rolled++) {
                 platform.launch(1, "");
-                platform.pass(A_WHILE);
+                platform.pass(A_WHILE.multipliedBy(2));
                 platform.stop(platform.running.subList(0, 1));
             }
 
             assertThat(covered).isDirectoryNotContaining("glob:**.record@record");
-            assertThat(platform.running).allMatch(each -> each.waiting.contains("its record is missing"));
+            assertThat(platform.running)
+                    .allSatisfy(each -> assertThat(each.waiting).contains("its record is missing"));
             mount(folder);
             platform.pass(A_WHILE);
             assertThat(writes(platform, newest(platform), "again")).isTrue();
+            assertThat(status(newest(platform)).generation()).isOne();
         }
     }
 

@@ -3,11 +3,15 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.group.ReplicaFacts;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.life.LocalReplicas;
 import io.murmuration.consensus.log.DamagedLogException;
+import io.murmuration.consensus.store.StoreCodec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -121,8 +125,13 @@ record ActorReplicas(
 
     @Override
     public void askWhetherStoreFits(Consumer<@Nullable String> then) {
-        new Kv(hosts.calls(Coordination.STORE))
+        GroupClient store = hosts.calls(Coordination.STORE);
+        // While the store pauses, only such a read lets this node relieve a voter.
+        ReadMode recent = new ReadMode.Stale(Duration.ofSeconds(1));
+        new Kv(store)
                 .status()
+                .exceptionallyCompose(
+                        failure -> store.query(recent, StoreCodec::encodeFullStatus, StoreCodec::decodeStatus))
                 .whenComplete((status, failure) ->
                         node.execute(() -> then.accept(status == null ? null : hosts.whyNotHeld(status))));
     }

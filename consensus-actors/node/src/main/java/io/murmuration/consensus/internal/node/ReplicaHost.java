@@ -325,9 +325,7 @@ final class ReplicaHost {
                 "group-" + name,
                 OwnDispatcher.mailboxOn(DispatcherSelector.sameAsParent()));
         context.watchWith(actor, new ActorStopped(name));
-        if (inArbiter != null) {
-            actor.tell(new RaftActor.Obey(permit));
-        }
+        actor.tell(new RaftActor.Obey(permit));
         HostedReplica each = new HostedReplica(name, opened.replicated(), replica, actor);
         replicas.put(GroupId.of(name), each);
         if (opened.replicated() == null || settings.isTransient()) {

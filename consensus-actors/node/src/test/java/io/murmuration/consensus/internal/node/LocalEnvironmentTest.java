@@ -49,7 +49,7 @@ class LocalEnvironmentTest {
         Config config =
                 ConfigFactory.parseString("""
                         akka.actor.provider = local
-                        murmuration.membership { cluster = "%s", bind.port = %d }
+                        murmuration.membership { cluster-name = "%s", bind.port = %d }
                         murmuration.consensus { transient = on, arbiter.url = "%s" }
                         """.formatted(cluster, port, folder)).withFallback(ConfigFactory.load());
         ActorTestKit kit = ActorTestKit.create(config);
