@@ -231,7 +231,9 @@ public final class AutopilotCore {
         hurries = paused == null && groupView.isAnyLeaving();
         Decision decision = Autopilot.decide(groupView, goal);
         Step step = decision.step();
-        restTicks = decision.restTicks(status.replicas().stream().allMatch(ReplicaStatus::active));
+        // A learner that is catching up may be promoted with the next tick.
+        restTicks = decision.restTicks(status.replicas().stream().allMatch(ReplicaStatus::active)
+                && groupView.replicaInfos().stream().allMatch(ReplicaInfo::caughtUp));
         if (paused != null) {
             String text = "paused: " + paused + (step == null ? "" : "; otherwise: " + decision.reason());
             report(text, true, decision.warnings(), "");

@@ -158,7 +158,7 @@ class GroupPermitTest {
     void tooFewVotersHoldUpOnlyCommands() {
         voters = 4;
 
-        assertRefused(cluster.add(leader, 1), Outcome.NOT_DONE, "once it has 4 voters, and it has 3");
+        assertRefused(cluster.add(leader, 1), Outcome.NOT_DONE, "has had its first voters, and it has 3");
         assertThat(cluster.open(leader, OTHER, TTL_MILLIS)).isInstanceOf(Response.Done.class);
         assertThat(cluster.keepAlive(leader, OTHER)).isInstanceOf(Response.Renewed.class);
         assertThat(cluster.ask(leader, cluster.query(new ReadMode.Linearizable())))
