@@ -570,9 +570,9 @@ public final class Arbitration implements Permit {
         String named = "cluster " + Long.toHexString(cluster);
         if (own != null && own.store() != record.store) {
             phase = Phase.STOPPED;
-            effects.stop(
-                    named + " has stopped, because the arbiter now has the record of another store, as when a"
-                            + " folder is mounted late. Nothing was deleted. Stop this instance, and start one with an empty data directory");
+            effects.stop(named + " has stopped, because the arbiter now has the record of another store, as when a"
+                    + " folder is mounted late. Nothing was deleted. Stop this instance, and start one"
+                    + " with an empty data directory");
             return true;
         } else if (record.isOver(cluster) || (own != null && own.generation() <= record.generation)) {
             startOver(

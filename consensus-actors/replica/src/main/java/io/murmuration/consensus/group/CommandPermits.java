@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +118,7 @@ final class CommandPermits {
 
     private long ttlNanos(long session) {
         SessionTable table = context.state.sessions();
-        return table.isOpen(session) ? TimeUnit.MILLISECONDS.toNanos(table.ttlMillis(session)) : 0;
+        return table.isOpen(session) ? table.ttlMillis(session) * 1_000_000L : 0;
     }
 
     /** The commands that have passed are in the log. */

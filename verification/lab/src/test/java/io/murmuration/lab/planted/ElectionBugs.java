@@ -87,7 +87,7 @@ final class ElectionBugs {
                             "boolean sticks = false &&")
                     .foundBy("LEADER_IS_HEEDED"),
             Bug.of("9", "a leader without a quorum does not step down")
-                    .at("Raft", "if (!replica.tracker.quorumActive()) {", "if (false) {")
+                    .at("Raft", "if (!replica.tracker.quorumActive() &&", "if (false &&")
                     .foundBy("LEADER_HAS_QUORUM"),
             Bug.of("12", "a stalled disk is not noticed")
                     .at("DiskStallDetector", "return limitTicks > 0 && waitingTicks >= limitTicks;", "return false;")

@@ -32,6 +32,8 @@ public final class LocalTree implements Extension {
     /** A replica that follows the log is confirmed several times a second. */
     private static final long MAX_AGE_NANOS = 3_000_000_000L;
 
+    private static final String BEHIND = "its replica has not caught up with the leader yet";
+
     private final Executor thread;
     private ZnodeListener listener = ZnodeListener.NONE;
     private @Nullable Store store;
@@ -152,21 +154,21 @@ public final class LocalTree implements Extension {
         } else if (status.replicas().stream().noneMatch(each -> each.address().replica() == status.replica())) {
             return "its replica has not joined the cluster yet";
         }
-        return Objects.requireNonNull(replica).ageNanos() > MAX_AGE_NANOS
-                ? "its replica has not caught up with the leader yet"
-                : "";
+        return Objects.requireNonNull(replica).ageNanos() > MAX_AGE_NANOS ? BEHIND : "";
     }
 
     /** Returns why the node can take no new client; empty if it can. */
     public String whyNotServing() {
         String own = whyNotReady();
-        if (!own.isEmpty()) {
+        if (!own.isEmpty() && !own.equals(BEHIND)) {
             return own;
         } else if (tree().isClosed()) {
             return "the cluster was restored or recovered, and waits for the time-out of its former sessions:"
                     + " `murmuration raft status` shows for how long";
         } else if (tree().isImporting()) {
             return "an import of the tree has not finished: wait for `murmuration zookeeper import`, or run it again";
+        } else if (!own.isEmpty()) {
+            return own;
         }
         GroupStatus status = status();
         return status.level() < FeatureLevel.TREE

@@ -1,7 +1,7 @@
 package io.murmuration.consensus.internal.recovery;
 
 import io.murmuration.consensus.exchange.Request;
-import io.murmuration.consensus.recovery.GoneVoters;
+import io.murmuration.consensus.life.GoneVoters;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.consensus.wire.Handshake;
 import java.time.Duration;

@@ -248,27 +248,7 @@ final class RaftRoutes {
     ObjectNode status(ClusterStore store) throws InterruptedException {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("asked", node.view().self()).put("waiting", store.waiting());
-        store.arbiter()
-                .ifPresent(arbiter -> json.putObject("arbiter")
-                        .put("place", arbiter.place())
-                        .put("generation", arbiter.generation())
-                        .put("lease_ms", arbiter.leaseMillis())
-                        .put("problem", arbiter.problem())
-                        .put("loss", arbiter.loss()));
-        node.zookeeper()
-                .ifPresent(port -> json.putObject("zookeeper")
-                        .put("serving", port.serves())
-                        .put("reason", port.notServing())
-                        .put("connections", port.connections())
-                        .put("watches", port.watches())
-                        .put("outstanding_writes", port.outstanding()));
-        node.consul()
-                .ifPresent(port -> json.putObject("consul")
-                        .put("serving", port.serves())
-                        .put("reason", port.notServing())
-                        .put("connections", port.connections())
-                        .put("waiting_queries", port.waiting())
-                        .put("instances", port.instances()));
+        addOwnParts(json, store);
         Optional<Views> seen = views(store);
         boolean works = seen.filter(
                         views -> views.chief().quorum() && views.chief().leader() != 0)
@@ -307,6 +287,30 @@ final class RaftRoutes {
                     .ifPresent(left -> json.set("quiet", described(left)));
         }
         return json;
+    }
+
+    private void addOwnParts(ObjectNode json, ClusterStore store) {
+        store.arbiter()
+                .ifPresent(arbiter -> json.putObject("arbiter")
+                        .put("place", arbiter.place())
+                        .put("generation", arbiter.generation())
+                        .put("lease_ms", arbiter.leaseMillis())
+                        .put("problem", arbiter.problem())
+                        .put("loss", arbiter.loss()));
+        node.zookeeper()
+                .ifPresent(port -> json.putObject("zookeeper")
+                        .put("serving", port.serves())
+                        .put("reason", port.notServing())
+                        .put("connections", port.connections())
+                        .put("watches", port.watches())
+                        .put("outstanding_writes", port.outstanding()));
+        node.consul()
+                .ifPresent(port -> json.putObject("consul")
+                        .put("serving", port.serves())
+                        .put("reason", port.notServing())
+                        .put("connections", port.connections())
+                        .put("waiting_queries", port.waiting())
+                        .put("instances", port.instances()));
     }
 
     private static ObjectNode replica(GroupStatus chief, ReplicaStatus seen, @Nullable GroupStatus own) {

@@ -24,7 +24,7 @@ class ZooKeeperFiguresTest {
 
     @Test
     void metricsStatusAndConsoleShowThePortOnceThereIsOne() throws IOException {
-        assertThat(ask("/metrics") + ask("/raft")).doesNotContain("zookeeper");
+        assertThat(ask("/metrics") + ask("/raft")).doesNotContain("murmuration_zookeeper", "zookeeper:{");
 
         NODE.tree().report(new PortFigures("its disk is full", 2, 3, 4, 5, 6, Map.of("silent", 7L)));
 

@@ -1,9 +1,10 @@
-package io.murmuration.consensus.recovery;
+package io.murmuration.consensus.life;
 
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
+import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
