@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The state of a cluster at one moment: the store, and those groups of applications of which the
@@ -76,6 +77,7 @@ public final class Backup {
 
     private final Head head;
     private final List<FrozenGroup> groups;
+    private final AtomicBoolean isWritten = new AtomicBoolean();
 
     @InternalApi
     public Backup(Head head, List<FrozenGroup> groups) {
@@ -101,6 +103,9 @@ public final class Backup {
 
     /** Writes the backup; possible only once. The stream is flushed, and stays open. */
     public Summary writeTo(OutputStream out) throws IOException {
+        if (isWritten.getAndSet(true)) {
+            throw new IllegalStateException("a backup can be written only once");
+        }
         BackupWriter writer = new BackupWriter(out);
         writer.begin(head);
         List<Group> written = new ArrayList<>();

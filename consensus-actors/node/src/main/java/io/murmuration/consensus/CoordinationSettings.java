@@ -329,7 +329,9 @@ public record CoordinationSettings(
     /** Returns where a transient node has its record and its backups; empty if nowhere. */
     @InternalApi
     public String arbiterUrl() {
-        return !isTransient() ? "" : arbiter.url().isEmpty() ? backups.dir() : arbiter.url();
+        String folder =
+                backups.dir().isEmpty() || Path.of(backups.dir()).isAbsolute() ? backups.dir() : "./" + backups.dir();
+        return !isTransient() ? "" : arbiter.url().isEmpty() ? folder : arbiter.url();
     }
 
     /** Returns the wanted number of voters of an application's group. */

@@ -157,16 +157,21 @@ public final class Arbitration implements Permit {
         STOPPED
     }
 
-    private static final String MISSING = "its record is missing: mount the folder. If the record is lost, stop all"
-            + " instances, and start new ones with empty data directories";
+    private static final String MISSING =
+            "its record is missing: mount the folder, or restore the tables. If the record is lost, stop all"
+                    + " instances, and start new ones with empty data directories";
 
     private static final long RENEW_NANOS = 5 * SECOND;
+    private static final long TEST_NANOS = 2 * SECOND;
 
     /** One of two voters misses the other after this time. */
     private static final long MISSING_NANOS = 2 * SECOND;
 
     /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
     private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
+
+    /** A deposed leader is behind too, but has lost its majority long before this time. */
+    private static final long BEHIND_NANOS = 20 * SECOND;
 
     private static final long BUILD_AGAIN_NANOS = 5 * SECOND;
     private static final int CLOSING_TRIES = 10;
@@ -195,9 +200,23 @@ public final class Arbitration implements Permit {
     /** Whether another member has found a record in the same place, where this node finds none. */
     private boolean othersHaveRecord;
 
+    /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
+    private boolean isFollowed;
+
+    /**
+     * Since when this node has led the store with less than the record knows; null if it does not.
+     */
+    private @Nullable Long behindNanos;
+
     private long lookAroundNanos;
     private long workedNanos;
     private long testNanos;
+
+    /** Whether the arbiter has taken a write of this process, and else why it has not. */
+    private boolean hasTested;
+
+    private String whyNoWrite = "";
+    private boolean hasWorked;
     private long buildNanos;
     private int closingTries;
     private String notBuilt = "";
@@ -208,9 +227,7 @@ public final class Arbitration implements Permit {
             Settings settings, long cluster, @Nullable GenerationNote note, RandomGenerator random, Start start) {
         this.settings = settings;
         this.random = random;
-        // What another arbiter has recorded says nothing about this one.
-        boolean hasMoved = note != null && note.kind() == Kind.RECORDED && note.place() != settings.place();
-        this.note = cluster == 0 || hasMoved ? null : note;
+        this.note = cluster == 0 ? null : note;
         effects = start.effects();
         calls = new RecordCalls(effects, random, start.nowNanos());
         grounds = new Grounds(settings, calls);
@@ -263,14 +280,19 @@ public final class Arbitration implements Permit {
     public String problem() {
         ClusterRecord record = calls.record();
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
-            return calls.problem();
+            return calls.problem().isEmpty() ? whyNoWrite : calls.problem();
         } else if (record == null) {
             return hadRecord() ? MISSING : "";
         }
-        return note != null
-                ? "its record has gone back to generation " + record.generation
-                : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one: give deployments"
-                        + " that share an arbiter different cluster names";
+        if (note != null) {
+            return hadRecord() ? "its record has gone back to generation " + record.generation : "";
+        }
+        return isFollowed && record.state == State.CLOSED
+                ? ""
+                : "its record names cluster " + Long.toHexString(record.cluster)
+                        + ", not this one: give deployments that"
+                        + " share an arbiter different cluster names, or delete the record and the backups of a store"
+                        + " that is over";
     }
 
     /** Returns whether the problem is only a call that takes long. */
@@ -291,7 +313,7 @@ public final class Arbitration implements Permit {
      */
     public long mark() {
         ClusterRecord record = calls.record();
-        if (record != null && isCurrent()) {
+        if (record != null && isCurrent() && whyNoWrite.isEmpty()) {
             return placeMark() << 8 | (1L + Math.floorMod(record.store, 0xff));
         }
         return settings.leaseMillis() > 0 && hadRecord() ? placeMark() << 8 : 0;
@@ -301,8 +323,9 @@ public final class Arbitration implements Permit {
         return 1L + Math.floorMod(settings.place(), 0xff);
     }
 
+    /** What another arbiter has recorded says nothing about this one. */
     private boolean hadRecord() {
-        return note != null || othersHaveRecord;
+        return (note != null && note.place() == settings.place()) || othersHaveRecord;
     }
 
     private boolean isCurrent() {
@@ -316,7 +339,7 @@ public final class Arbitration implements Permit {
         if (!problem().isEmpty()) {
             return "a recovery needs the arbiter: " + problem();
         }
-        return record == null || calls.unchangedNanos() >= record.waitMillis * MILLI
+        return record == null || isExpired(record)
                 ? ""
                 : "a leader has renewed the record within the last " + record.waitMillis / 1_000 + " s, so the cluster"
                         + " may still run: repeat the command after that time";
@@ -327,6 +350,8 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         if (phase != Phase.SERVING) {
             return "this node's cluster is not the current one";
+        } else if (behindNanos != null) {
+            return "the record knows of later writes or leaders than the replica of this node";
         } else if (calls.permits(seen.cluster(), now)) {
             return "";
         }
@@ -381,7 +406,9 @@ public final class Arbitration implements Permit {
         } else {
             seen = new Situation(seen.cluster(), List.of(), situation.fleet(), situation.survey());
         }
-        calls.look(now);
+        if (calls.look(now) && behindNanos != null) {
+            behindNanos = now;
+        }
         proceed(now);
     }
 
@@ -396,6 +423,11 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
+    /** Tells before {@link #found} whether milestone 4 has listed a cluster after the record's. */
+    public void followed(boolean isListed) {
+        isFollowed = isListed;
+    }
+
     /** The arbiter has this record, or none. */
     public void found(@Nullable String version, @Nullable ClusterRecord record, long now) {
         calls.found(version, record, now);
@@ -405,6 +437,9 @@ public final class Arbitration implements Permit {
     /** The swap is done, with this version; or refused, with none. */
     public void swapped(@Nullable String version, long now) {
         ClusterRecord written = calls.swapped(version, now);
+        if (written != null) {
+            wrote();
+        }
         if (written != null && renewal != null) {
             renewal.written(written, now);
         }
@@ -413,11 +448,27 @@ public final class Arbitration implements Permit {
 
     public void tested(long now) {
         calls.tested(now);
+        testNanos = now + TEST_NANOS;
+        wrote();
         proceed(now);
+    }
+
+    private void wrote() {
+        hasTested = true;
+        whyNoWrite = "";
+    }
+
+    /** Returns whether this process has been able to renew the record of its cluster. */
+    public boolean hasWorked() {
+        return hasWorked;
     }
 
     /** A call has failed. A swap may still land. */
     public void failed(String why, long now) {
+        if (calls.isTesting()) {
+            testNanos = now + TEST_NANOS;
+            whyNoWrite = hasTested ? "" : why;
+        }
         calls.failed(why, now);
         closingTries++;
         proceed(now);
@@ -456,6 +507,11 @@ public final class Arbitration implements Permit {
      */
     public boolean isUnrecorded() {
         return calls.isKnown() && !hadRecord() && !isCurrent();
+    }
+
+    /** Returns whether the next cluster finds the final backup of this one without a record. */
+    public boolean needsNoRecord() {
+        return isUnrecorded() && (calls.record() == null || isFollowed);
     }
 
     /** The files with which the node has started are outdated, though no record says so. */
@@ -591,6 +647,7 @@ public final class Arbitration implements Permit {
         claimed = null;
         renewal = null;
         unrecorded = null;
+        behindNanos = null;
         missing.clear();
         seen = new Situation(0, List.of(), seen.fleet(), new Survey(List.of()));
         effects.superseded(why);
@@ -615,6 +672,12 @@ public final class Arbitration implements Permit {
             renew(store, now);
         } else {
             renewal = null;
+            behindNanos = null;
+        }
+        if (behindNanos != null && now - behindNanos >= BEHIND_NANOS) {
+            startOver(
+                    "The replica of this node leads with less than the record knows, as after a return to an old disk image");
+            return "";
         }
         if (record != null && isCurrent()) {
             survive(record, now);
@@ -631,7 +694,15 @@ public final class Arbitration implements Permit {
                 return "the new cluster takes no writes before it has " + settings.firstVoters() + " voters";
             }
         }
-        return problem().isEmpty() ? "" : whyNotServe(now);
+        if (!hasTested) {
+            testIfDue(now);
+        }
+        hasWorked |= hasTested && isCurrent();
+        if (settings.leaseMillis() > 0 && !hasWorked && !problem().isEmpty()) {
+            // A rollout stops here. It would replace the instances that can renew the lease.
+            return "this node cannot use its arbiter: " + problem();
+        }
+        return problem().isEmpty() && behindNanos == null ? "" : whyNotServe(now);
     }
 
     private void lookAround(long now) {
@@ -656,10 +727,9 @@ public final class Arbitration implements Permit {
                 renewal == null || renewal.term() != store.term() ? new Renewal(settings, store.term(), now) : renewal;
         renewal = own;
         ClusterRecord record = isCurrent() ? calls.record() : adopted(store);
-        if (record == null
-                || record.term > store.term()
-                || !calls.mayCall(now)
-                || calls.isStale(2 * RENEW_NANOS, now)) {
+        boolean isBehind = record != null && own.isBehind(record, store);
+        behindNanos = !isBehind ? null : behindNanos == null ? Long.valueOf(now) : behindNanos;
+        if (record == null || isBehind || !calls.mayCall(now) || calls.isStale(2 * RENEW_NANOS, now)) {
             return;
         }
         // A swap finds out as much as a read, so it takes the place of one.
@@ -673,15 +743,20 @@ public final class Arbitration implements Permit {
     private @Nullable ClusterRecord adopted(ReplicaFacts store) {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
-        boolean hasGoneBack = record != null && own != null;
-        boolean isFree =
-                calls.isKnown() && (record == null ? !hadRecord() && seesAll(store) : record.state == State.CLOSED);
-        if (store.level() < FeatureLevel.ARBITER || !(hasGoneBack || isFree)) {
+        boolean isFree = record == null
+                ? calls.isKnown() && !hadRecord() && seesAll(store)
+                // With a note, it is an older record of this store, as after a move and back.
+                : own != null || (isFollowed && (record.state == State.CLOSED || isExpired(record)));
+        if (store.level() < FeatureLevel.ARBITER || !isFree) {
             return null;
         }
-        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), random.nextLong());
+        ClusterRecord next = ClusterRecord.after(record, seen.cluster(), own == null ? random.nextLong() : own.store());
         next.generation = Math.max(next.generation, own == null ? 0 : own.generation());
         return next;
+    }
+
+    private boolean isExpired(ClusterRecord record) {
+        return calls.unchangedNanos() >= record.waitMillis * MILLI;
     }
 
     /** A voter that this node does not see may know a record. */
@@ -712,7 +787,7 @@ public final class Arbitration implements Permit {
 
     private void askForVote(ClusterRecord record, ReplicaFacts voter, long now) {
         Survivor last = record.survivors.get(voter.group());
-        if (calls.isStale(SECOND, now)) {
+        if (!calls.hasAnsweredWithin(SECOND, now)) {
             calls.read(now);
         } else if (!voter.isSealed() || (last != null && last.term() >= voter.term())) {
             effects.seal(voter.group());
@@ -747,12 +822,11 @@ public final class Arbitration implements Permit {
 
     /** Looks for a ground to claim, and returns for what the node waits. */
     private String seek(long now) {
-        testIfDue(now);
-        String why = grounds.whyNot(seen, seeds, now);
+        String why = grounds.whyNot(seen, seeds, isFollowed, now);
         ClusterRecord record = calls.record();
-        if (why.isEmpty() && phase == Phase.FOUNDING && seesCluster(record)) {
-            return "this node joins a cluster";
-        } else if (why.isEmpty() && now - buildNanos >= 0 && calls.mayCall(now) && !calls.isStale(2 * SECOND, now)) {
+        boolean joins = phase == Phase.FOUNDING && seesCluster(record);
+        boolean mayBuild = now - buildNanos >= 0 && calls.mayCall(now) && calls.hasAnsweredWithin(2 * SECOND, now);
+        if (why.isEmpty() && !joins && mayBuild && hasTested) {
             ReplicaFacts own = seen.store();
             build(
                     own != null
@@ -762,7 +836,8 @@ public final class Arbitration implements Permit {
                     false);
             return "this node founds a cluster";
         }
-        return why.isEmpty() ? whyNotBuilt() : why;
+        testIfDue(now);
+        return !why.isEmpty() ? why : joins ? "this node joins a cluster" : whyNotBuilt();
     }
 
     private String whyNotBuilt() {
@@ -781,7 +856,7 @@ public final class Arbitration implements Permit {
     /** An arbiter that takes no writes makes a living leader look dead. */
     private void testIfDue(long now) {
         if (now - testNanos >= 0 && calls.mayCall(now) && calls.isKnown()) {
-            testNanos = now + 2 * SECOND;
+            testNanos = now + TEST_NANOS;
             calls.test(now);
         }
     }
@@ -866,10 +941,7 @@ public final class Arbitration implements Permit {
             return "this node waits for the arbiter" + (calls.problem().isEmpty() ? "" : ": " + calls.problem());
         } else if (isSealed && (record == null || isReplaced())) {
             return record == null ? "this node waits for the arbiter: its record is missing" : "";
-        } else if (!isSealed
-                && record != null
-                && record.state != State.CLOSED
-                && calls.unchangedNanos() < record.waitMillis * MILLI) {
+        } else if (!isSealed && record != null && record.state != State.CLOSED && !isExpired(record)) {
             return "this node has a restored cluster, and waits until cluster " + Long.toHexString(record.cluster)
                     + " has not renewed its record for " + record.waitMillis / 1_000 + " s: stop its instances";
         } else if (now - buildNanos >= 0 && calls.mayCall(now)) {

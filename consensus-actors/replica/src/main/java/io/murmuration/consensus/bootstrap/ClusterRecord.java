@@ -135,7 +135,7 @@ public final class ClusterRecord {
     }
 
     /** Returns whether a cluster is known never to serve again. */
-    boolean isOver(long other) {
+    public boolean isOver(long other) {
         return other == cluster ? state == State.CLOSED : formers.contains(other);
     }
 

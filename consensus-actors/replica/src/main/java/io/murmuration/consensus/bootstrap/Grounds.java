@@ -35,8 +35,12 @@ final class Grounds {
         this.calls = calls;
     }
 
-    /** Returns for what the node waits; empty if it may claim now. */
-    String whyNot(Situation seen, @Nullable List<Address> seeds, long now) {
+    /**
+     * Returns for what the node waits; empty if it may claim now.
+     *
+     * @param isFollowed whether a cluster of milestone 4 has begun since the record, and may run
+     */
+    String whyNot(Situation seen, @Nullable List<Address> seeds, boolean isFollowed, long now) {
         if (!Objects.equals(version, calls.version())) {
             version = calls.version();
             hold = false;
@@ -44,6 +48,7 @@ final class Grounds {
         }
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen));
         String why = whyNone(seen, seeds);
+        why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
         if (!why.isEmpty()) {
             hold = false;
             return why;

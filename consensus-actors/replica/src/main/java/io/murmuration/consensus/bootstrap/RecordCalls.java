@@ -61,6 +61,8 @@ final class RecordCalls {
     /** When the last call was sent that found this version. */
     private long seenNanos;
 
+    private long answeredNanos;
+
     /** Since when this version is known, and the arbiter has failed no call. */
     private long unchangedNanos;
 
@@ -112,6 +114,10 @@ final class RecordCalls {
         return isFresh;
     }
 
+    boolean isTesting() {
+        return call == Call.TEST;
+    }
+
     boolean mayCall(long now) {
         return call == Call.NONE && now - retryNanos >= 0;
     }
@@ -119,6 +125,11 @@ final class RecordCalls {
     /** Returns whether the record must be read before anything else, as after so long a time. */
     boolean isStale(long nanos, long now) {
         return !isFresh || now - seenNanos >= nanos;
+    }
+
+    /** Returns whether the record has arrived within this time, however long its call took. */
+    boolean hasAnsweredWithin(long nanos, long now) {
+        return isFresh && now - answeredNanos < nanos;
     }
 
     /**
@@ -138,8 +149,10 @@ final class RecordCalls {
         return now - excusedNanos < 0;
     }
 
-    void look(long now) {
-        if (now - lookedNanos > PAUSE_NANOS) {
+    /** Returns whether this process has paused since the last look. */
+    boolean look(long now) {
+        boolean hasPaused = now - lookedNanos > PAUSE_NANOS;
+        if (hasPaused) {
             waitingSinceNanos = now;
             unchangedNanos = now;
         } else if (call != Call.NONE && now - waitingSinceNanos >= UNANSWERED_NANOS) {
@@ -151,6 +164,7 @@ final class RecordCalls {
             problem = problem.isEmpty() ? SLOW : problem;
             excusedNanos = now + UNANSWERED_NANOS;
         }
+        return hasPaused;
     }
 
     void read(long now) {
@@ -234,6 +248,7 @@ final class RecordCalls {
         version = newVersion;
         record = found;
         seenNanos = sentNanos;
+        answeredNanos = now;
     }
 
     private void permit(ClusterRecord found, long fromNanos) {

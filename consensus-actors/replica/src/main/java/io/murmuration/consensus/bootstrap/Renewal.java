@@ -51,6 +51,17 @@ final class Renewal {
         return !hasWritten || !recorded.covers(asked) || opens(record, store);
     }
 
+    /** Returns whether the record knows a later leader, or entries that a leader must have. */
+    boolean isBehind(ClusterRecord record, ReplicaFacts store) {
+        Saved backup = record.backup;
+        // Its own backups may be newer than these facts.
+        boolean lacksEntries = !hasWritten
+                && backup != null
+                && backup.cluster() == record.cluster
+                && store.lastIndex() < backup.index() + (term > backup.term() ? 1 : 0);
+        return record.term > term || lacksEntries;
+    }
+
     boolean isDue(long intervalNanos, long now) {
         return now - writtenNanos >= intervalNanos;
     }

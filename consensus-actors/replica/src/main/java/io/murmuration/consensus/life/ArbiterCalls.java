@@ -15,8 +15,9 @@ public interface ArbiterCalls {
          * The arbiter has this record, or none.
          *
          * @param isOver whether a list of an earlier release says that the files are outdated
+         * @param isFollowed whether that list has a cluster after that of the record
          */
-        void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver);
+        void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver, boolean isFollowed);
 
         /** The swap is done, with this version; or refused, with none. */
         void swapped(@Nullable String version);

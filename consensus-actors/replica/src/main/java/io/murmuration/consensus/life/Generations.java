@@ -28,6 +28,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     private static final Duration SOON = Duration.ofMillis(100);
     private static final Duration TRANSFER = Duration.ofSeconds(2);
+    private static final long LOG_NANOS = Duration.ofMinutes(1).toNanos();
     private static final Duration LATER = Duration.ofMillis(500);
 
     private final NodeLife life;
@@ -54,6 +55,8 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     // What was logged last.
     private String notBuilt = "";
     private String problem = "";
+    private boolean wasSlow;
+    private long loggedNanos;
     private String loss = "";
 
     Generations(NodeLife life, ArbiterCalls arbiter) {
@@ -168,8 +171,15 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     private void report() {
-        if (!core.problem().equals(problem)) {
+        // The texts of drivers differ from call to call.
+        boolean isNews = problem.isEmpty()
+                || core.problem().isEmpty()
+                || wasSlow
+                || process.nowNanos() - loggedNanos >= LOG_NANOS;
+        if (isNews && !core.problem().equals(problem)) {
             problem = core.problem();
+            wasSlow = core.isSlow();
+            loggedNanos = process.nowNanos();
             if (problem.isEmpty()) {
                 process.log(Level.INFO, "the arbiter works again: arbiter=" + arbiter.place());
             } else if (core.isSlow()) {
@@ -215,12 +225,13 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
     }
 
     @Override
-    public void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver) {
+    public void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver, boolean isFollowed) {
         pass((own, now) -> {
             if (isOver && own.phase() == Phase.STARTING) {
                 own.outdated("Cluster " + Long.toHexString(unnoted) + " is over, as the backup folder says");
             }
             unnoted = 0;
+            own.followed(isFollowed);
             own.found(version, record, now);
         });
     }
@@ -391,7 +402,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         if (isRecorded) {
             core.close(last.saved(), process.nowNanos());
         } else {
-            closed(isUnfit || core.isUnrecorded());
+            closed(isUnfit || core.needsNoRecord());
         }
     }
 

@@ -8,9 +8,15 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +47,7 @@ final class Database {
 
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
+    private static final int LOGINS = 1_000;
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
     private static final List<String> CREATED_BY_ANOTHER = List.of("23505", "42P07", "42710", "42S01");
     private static final List<String> ROLLED_BACK = List.of("40001", "40P01");
@@ -48,6 +55,7 @@ final class Database {
     private final String shown;
     private final Secrets secrets;
     private final Source source;
+    private final Semaphore logins = new Semaphore(LOGINS);
 
     Database(String url, Source source) {
         this.shown = Arbiters.shown(url);
@@ -69,6 +77,45 @@ final class Database {
     IOException failure(String reason) {
         return new IOException("the arbiter " + shown + " cannot be used (" + reason
                 + "): check that the database runs, and that this user may create and change the tables murmuration_*");
+    }
+
+    /**
+     * A {@code DataSource} may wait for ever, so the login runs on a thread that can be left
+     * behind.
+     */
+    private Connection logIn() throws SQLException {
+        if (!logins.tryAcquire()) {
+            throw new SQLTimeoutException(LOGINS + " logins have not returned: give the DataSource a login timeout");
+        }
+        CompletableFuture<Connection> login = new CompletableFuture<>();
+        Thread thread = new Thread(() -> connect(login), "murmuration-arbiter-login");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            // A driver's own limit comes first, and says more.
+            return login.orTimeout(RECORD_SECONDS + 2L, TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            thread.interrupt();
+            if (e.getCause() instanceof TimeoutException) {
+                throw new SQLTimeoutException("the login has got no answer", e);
+            }
+            throw e.getCause() instanceof SQLException failure
+                    ? failure
+                    : new SQLException(e.getCause().toString(), e);
+        }
+    }
+
+    private void connect(CompletableFuture<Connection> login) {
+        try {
+            Connection connection = source.connect();
+            if (!login.complete(connection)) {
+                connection.close();
+            }
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            login.completeExceptionally(e);
+        } finally {
+            logins.release();
+        }
     }
 
     private static String stateOf(Exception e) {
@@ -164,7 +211,7 @@ final class Database {
         }
 
         private Connection connect() throws SQLException {
-            Connection connection = source.connect();
+            Connection connection = logIn();
             open = connection;
             formerTimeoutMillis = -1;
             formerAutoCommit = connection.getAutoCommit();

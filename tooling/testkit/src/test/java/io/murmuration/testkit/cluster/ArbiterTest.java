@@ -11,6 +11,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -331,6 +332,73 @@ class ArbiterTest {
             assertThat(read(platform, newest(platform))).isEqualTo("kept");
             assertThat(other).isDirectoryContaining("glob:**.record@record");
             assertThat(platform.running).allMatch(each -> status(each).problem().isEmpty());
+        }
+    }
+
+    @Test
+    void theFilesOfAnotherStoreDoNotTakeAClosedRecordOver() throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            Path other = Files.createDirectory(top.resolve("other"));
+            Instance trial = platform.start(1, "murmuration.consensus.arbiter.url = \"" + other + "\"")
+                    .get(0);
+            put(platform, "trial");
+            platform.crash(platform.running);
+
+            Instance again = platform.restart(trial);
+            platform.pass(A_WHILE);
+
+            assertThat(again.joined).isCompletedExceptionally();
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void aRolloutOntoTheArbiterOfAnotherStoreStopsAtItsFirstInstance() throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.start(1);
+            put(platform, "former");
+            platform.stop(platform.running);
+            Path other = Files.createDirectory(top.resolve("other"));
+            platform.start(1, "murmuration.consensus.arbiter.url = \"" + other + "\"");
+
+            Instance moved = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+            assertThat(moved.waiting).contains("its record names cluster");
+
+            platform.stop(platform.running.subList(0, 1));
+            platform.pass(A_WHILE.multipliedBy(3));
+            assertThat(moved.waiting).contains("its record names cluster");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void anOldImageOfTheOnlyVoterGivesWayToTheBackupThatTheRecordNames(int restarts) {
+        try (Platform platform = platform(true, "expect = 1")) {
+            Instance voter = platform.start(1).get(0);
+            put(platform, "old");
+            MemoryDirectory image = voter.disk.afterCrash();
+            for (int restart = 0; restart < restarts; restart++) {
+                platform.crash(platform.running);
+                voter = platform.restart(voter);
+                platform.pass(A_WHILE);
+            }
+            for (int write = 0; write < 5; write++) {
+                put(platform, "new");
+            }
+            platform.pass(A_WHILE.multipliedBy(4));
+            platform.crash(platform.running);
+
+            Instance outdated = platform.restart(voter, image);
+            platform.pass(Duration.ofSeconds(5));
+            assertThat(writes(platform, outdated, "beside")).isFalse();
+            platform.pass(A_WHILE.multipliedBy(4));
+
+            assertThat(read(platform, outdated)).isEqualTo("new");
         }
     }
 

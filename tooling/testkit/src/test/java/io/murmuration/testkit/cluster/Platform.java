@@ -102,6 +102,11 @@ final class Platform implements AutoCloseable {
         return restart(crashed, "");
     }
 
+    Instance restart(Instance crashed, MemoryDirectory image) {
+        listed.add(Links.address(crashed.number));
+        return run(crashed.number, image, "");
+    }
+
     Instance restart(Instance crashed, String more) {
         listed.add(Links.address(crashed.number));
         return run(crashed.number, crashed.disk.afterCrash(), more);

@@ -91,7 +91,7 @@ final class ArbiterLink implements ArbiterCalls {
                             .map(Arbiter.Stored::version)
                             .orElse(null);
                     ClusterRecord record = arbiter.record;
-                    return () -> answers.found(version, record, false);
+                    return () -> answers.found(version, record, false, false);
                 },
                 answers::failed);
     }

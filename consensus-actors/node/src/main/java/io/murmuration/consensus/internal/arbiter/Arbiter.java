@@ -21,7 +21,7 @@ public interface Arbiter extends AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never changed
     record Stored(String version, byte[] bytes) {}
 
-    /** Writes a file. It may be called more than once, and writes the same each time. */
+    /** Writes a file. It is called at most once. */
     @FunctionalInterface
     interface Content {
         void writeTo(OutputStream out) throws IOException;

@@ -32,6 +32,10 @@ public final class Arbiters {
     private static final Pattern NAME = Pattern.compile("(?!\\.\\.?$)[A-Za-z0-9._-]{1,240}");
     private static final Pattern SCHEME =
             Pattern.compile("(?i)jdbc:(?:[a-z0-9+.-]+:)+//|(?:jdbc:)?[a-z][a-z0-9+.-]+:(?://)?");
+
+    /** Other text may be meant for a database. It would make a folder on each machine. */
+    private static final Pattern PATH = Pattern.compile("(\\.{0,2}|[A-Za-z]:)[/\\\\]");
+
     private static final Pattern PLACE = Pattern.compile("[A-Za-z0-9._:/,\\[\\]-]*");
     private static final Pattern PARAMETER = Pattern.compile("[?;=(&#]");
     private static final int WRITE_ATTEMPTS = 3;
@@ -44,7 +48,7 @@ public final class Arbiters {
      * @throws IllegalArgumentException if the URL is invalid, or its module is missing
      */
     public static Arbiter open(String url, ActorSystem<?> system) {
-        if (!url.isBlank() && !url.equals(DATA_SOURCE) && isPath(url)) {
+        if (isPath(url)) {
             return new FolderArbiter(Path.of(url));
         }
         for (ArbiterProvider provider :
@@ -60,12 +64,13 @@ public final class Arbiters {
                     + (sql ? "murmuration-arbiter-jdbc" : "murmuration-arbiter-s3")
                     + (Variant.NAME.equals("pekko") ? "-pekko" : ""));
         }
-        throw new IllegalArgumentException("'" + shown(url) + "' names no arbiter: give the path of a folder,"
-                + " a URL that begins with jdbc: or s3://, or the word " + DATA_SOURCE);
+        throw new IllegalArgumentException(
+                "'" + shown(url) + "' names no arbiter: give the path of a folder that begins with / or ./,"
+                        + " a URL that begins with jdbc: or s3://, or the word " + DATA_SOURCE);
     }
 
     private static boolean isPath(String url) {
-        return !url.contains("://") && !SCHEME.matcher(url.strip()).lookingAt();
+        return PATH.matcher(url).lookingAt() && !url.contains("://");
     }
 
     /**
@@ -73,7 +78,7 @@ public final class Arbiters {
      * many ways to write a password, so this keeps what is known to be harmless.
      */
     public static String shown(String url) {
-        if (isPath(url)) {
+        if (isPath(url) || url.equals(DATA_SOURCE)) {
             return url;
         }
         Matcher scheme = SCHEME.matcher(url);
@@ -104,6 +109,11 @@ public final class Arbiters {
             // A folder that is mounted between two swaps looks the same, but only once.
             testOnce(arbiter, probeRecord);
         }
+    }
+
+    /** Proves only that the arbiter takes a write now, of this node or of one that was faster. */
+    public static void write(Arbiter arbiter, String probeRecord) throws IOException {
+        outdate(arbiter, probeRecord);
     }
 
     private static void testOnce(Arbiter arbiter, String probeRecord) throws IOException {

@@ -61,10 +61,21 @@ public final class FolderArbiter implements Arbiter {
     private static final int PREPARED_KEPT = 256;
 
     private final Path folder;
+    private final Space space;
     private volatile boolean warnedOfSync;
 
     /** Creates the arbiter. The first call that adds or lists something creates the folder. */
+    /** Measures a file system. */
+    public interface Space {
+        long freeBytes(Path folder) throws IOException;
+    }
+
     public FolderArbiter(Path folder) {
+        this(folder, at -> Files.getFileStore(at).getUsableSpace());
+    }
+
+    public FolderArbiter(Path folder, Space space) {
+        this.space = space;
         this.folder = folder;
     }
 
@@ -222,6 +233,14 @@ public final class FolderArbiter implements Arbiter {
         } finally {
             discard(temporary);
         }
+    }
+
+    public long sizeOf(String file) throws IOException {
+        return Files.size(folder.resolve(Arbiters.checkName(file)));
+    }
+
+    public long freeBytes() throws IOException {
+        return space.freeBytes(folder);
     }
 
     @Override

@@ -45,7 +45,26 @@ public record ClusterList(Arbiter arbiter, String file) {
         return place >= 0 && place < ids.size() - 1;
     }
 
+    /** Returns whether both are listed, and the first has begun after the second. */
+    public boolean follows(long cluster, long former) throws IOException {
+        return after(former).contains(familyOf(cluster));
+    }
+
+    /** Returns whether any cluster has begun after this one. */
+    public boolean isFollowed(long cluster) throws IOException {
+        return after(cluster).stream().anyMatch(other -> !other.equals(ENDED));
+    }
+
+    private List<String> after(long cluster) throws IOException {
+        List<String> ids = read();
+        int place = ids.indexOf(familyOf(cluster));
+        return place < 0 ? List.of() : ids.subList(place + 1, ids.size());
+    }
+
     private List<String> read() throws IOException {
+        if (!(arbiter instanceof FolderArbiter)) {
+            return new ArrayList<>();
+        }
         try (InputStream in = arbiter.get(file)) {
             byte[] bytes = new byte[16 * KEPT];
             String text = new String(bytes, 0, in.readNBytes(bytes, 0, bytes.length), StandardCharsets.US_ASCII);

@@ -4,6 +4,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.BackupNames.Entry;
 import io.murmuration.consensus.log.FileErrors;
 import java.io.BufferedInputStream;
@@ -82,7 +83,8 @@ public final class TransientBackups {
 
     /**
      * Returns the backup with the highest revision, after reading and checking all of it. One that
-     * is newer than the record's counts only if the record's cluster has written it.
+     * is newer than the record's counts only if the record's cluster has written it, or a later one
+     * of milestone 4.
      *
      * @param record null if there is none
      * @return empty if there is no backup
@@ -104,7 +106,7 @@ public final class TransientBackups {
             if (summary != null) {
                 Backup.Group store = BackupReader.storeOf(summary);
                 Saved saved = new Saved(each.name(), summary.head().clusterId(), store.term(), store.index());
-                boolean isFinal = record == null
+                boolean isFinal = record == null || clusters().follows(saved.cluster(), record.cluster())
                         ? there.contains(BackupNames.mark(each.name()))
                         : record.isWhole() && saved.equals(recorded);
                 return Optional.of(new Best(saved, isFinal, summary.head().taken(), summary.bytes()));
@@ -117,7 +119,14 @@ public final class TransientBackups {
     private Backup.@Nullable Summary ofCluster(String name, @Nullable ClusterRecord record) {
         try {
             Backup.Summary summary = verify(name);
-            return record != null && summary.head().clusterId() == record.cluster() ? summary : null;
+            long cluster = summary.head().clusterId();
+            if (record != null
+                    && (cluster == record.cluster()
+                            || (!record.isOver(cluster) && clusters().follows(cluster, record.cluster())))) {
+                return summary;
+            }
+            LOG.warn("a newer backup is left out, as its cluster was not the current one: file={}", locate(name));
+            return null;
         } catch (IOException e) {
             LOG.warn("a backup that the record does not name is left out: reason={}", e.getMessage());
             return null;
@@ -187,8 +196,7 @@ public final class TransientBackups {
     }
 
     /**
-     * Stores a backup, and reads it back. If there is no room, it deletes the oldest backups, but
-     * never the newest: a final backup can be tried only once, and the store ends with it.
+     * Stores a backup, and reads it back. If a folder is short of space, it keeps fewer.
      *
      * @param progress receives the numbers of bytes that it writes and reads
      */
@@ -199,23 +207,14 @@ public final class TransientBackups {
         older.removeIf(
                 each -> each.revision() > backup.revision() || each.name().equals(name));
         older.sort(order(there));
-        while (true) {
-            try {
-                put(name, backup, progress);
-                break;
-            } catch (IOException e) {
-                boolean isFull =
-                        FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded");
-                if (!isFull || older.size() < 2) {
-                    throw e;
-                }
-                LOG.warn(
-                        "the backup folder is full, so fewer backups are kept: folder={} left={}"
-                                + " advice=\"give it more space, or lower backup.keep\"",
-                        arbiter,
-                        older.size() - 1);
-                delete(older.remove(0).name());
+        makeRoom(older, false);
+        try {
+            put(name, backup, progress);
+        } catch (IOException e) {
+            if (FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded")) {
+                makeRoom(older, true);
             }
+            throw e;
         }
         Backup.Group store = backup.store();
         return new Written(
@@ -223,6 +222,38 @@ public final class TransientBackups {
                 older.subList(0, Math.max(0, older.size() + 1 - kept)).stream()
                         .map(Entry::name)
                         .toList());
+    }
+
+    /**
+     * Deletes the oldest backups of a folder, but never the newest, until one of twice its size
+     * fits. A final backup can be tried only once, and the store ends with it.
+     *
+     * @param failed whether a backup did not fit: then one is deleted in any case
+     */
+    private void makeRoom(List<Entry> older, boolean failed) {
+        if (!(arbiter instanceof FolderArbiter folder) || older.size() < 2) {
+            return;
+        }
+        try {
+            long wanted = 2 * folder.sizeOf(older.get(older.size() - 1).name());
+            // Some file systems show freed space only later.
+            long missing = Math.max(failed ? 1 : 0, wanted - folder.freeBytes());
+            int before = older.size();
+            while (missing > 0 && older.size() > 1) {
+                missing -= folder.sizeOf(older.get(0).name());
+                delete(older.remove(0).name());
+            }
+            if (older.size() < before) {
+                LOG.warn(
+                        "the backup folder is nearly full, so fewer backups are kept: folder={} deleted={} left={}"
+                                + " advice=\"give it more space, or lower backup.keep\"",
+                        arbiter,
+                        before - older.size(),
+                        older.size());
+            }
+        } catch (IOException e) {
+            LOG.warn("old backups were not deleted: folder={} reason={}", arbiter, FileErrors.text(e));
+        }
     }
 
     private void put(String name, Backup backup, LongConsumer progress) throws IOException {

@@ -40,7 +40,6 @@ final class ArbiterClient implements ArbiterCalls {
     /** Whether the arbiter has passed its test. One call runs at a time. */
     private volatile boolean isTested;
 
-    private volatile boolean hasWarned;
     private volatile String whyNoBackup = "";
 
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
@@ -84,8 +83,9 @@ final class ArbiterClient implements ArbiterCalls {
             ClusterRecord record = stored == null ? null : ClusterRecord.decode(stored.bytes());
             boolean isNamed = record != null && record.cluster() == unnoted;
             boolean isOver = unnoted != 0 && !isNamed && backups.clusters().isOver(unnoted);
+            boolean isFollowed = record != null && backups.clusters().isFollowed(record.cluster());
             testAtFirst();
-            return () -> answers.found(stored == null ? null : stored.version(), record, isOver);
+            return () -> answers.found(stored == null ? null : stored.version(), record, isOver, isFollowed);
         });
     }
 
@@ -98,10 +98,7 @@ final class ArbiterClient implements ArbiterCalls {
         } catch (Arbiters.IgnoresConditions unfit) {
             throw unfit;
         } catch (IOException e) {
-            if (!hasWarned) {
-                hasWarned = true;
-                LOG.error("this node cannot write backups: reason={}", e.getMessage());
-            }
+            LOG.debug("the test is repeated, and reported then: reason={}", e.getMessage());
         }
     }
 
@@ -119,7 +116,11 @@ final class ArbiterClient implements ArbiterCalls {
     @Override
     public void test(Answers answers) {
         call(answers, () -> {
-            testArbiter();
+            if (isTested) {
+                Arbiters.write(arbiter, backups.prefix() + "test");
+            } else {
+                testArbiter();
+            }
             return answers::tested;
         });
     }
@@ -145,7 +146,8 @@ final class ArbiterClient implements ArbiterCalls {
                 record == null ? 0 : record.leaseMillis(),
                 known.problem(),
                 known.loss(),
-                known.votersForCommands() > 0));
+                known.votersForCommands() > 0,
+                known.hasWorked()));
     }
 
     @Override

@@ -17,9 +17,16 @@ public final class ArbiterWatch implements Extension {
      * @param problem what an operator has to mend; empty if the arbiter works
      * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
      * @param isForming whether the cluster waits for its first voters, and takes no writes
+     * @param hasWorked whether this process has found its record, and could write
      */
     public record Status(
-            String place, long generation, long leaseMillis, String problem, String loss, boolean isForming) {}
+            String place,
+            long generation,
+            long leaseMillis,
+            String problem,
+            String loss,
+            boolean isForming,
+            boolean hasWorked) {}
 
     private static final ExtensionId<ArbiterWatch> ID = new ExtensionId<>() {
         @Override

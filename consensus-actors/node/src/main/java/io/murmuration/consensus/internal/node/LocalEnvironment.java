@@ -25,8 +25,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
@@ -67,7 +67,10 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
         String file = cluster + fileName(name.isEmpty() ? host + ":" + network.bindPort() : name);
         boolean unique =
                 !name.isEmpty() || (network.bindPort() != 0 && network.transport() == MembershipSettings.Transport.UDP);
-        boolean takesAny = name.isEmpty() && !settings.arbiterUrl().isEmpty();
+        // Without a lease, a minority of such replicas would keep the successors from continuing.
+        boolean takesAny = name.isEmpty()
+                && !settings.arbiterUrl().isEmpty()
+                && !settings.arbiter().lease().isZero();
         Path folder = ownFolder();
         for (Path left : takesAny ? leftBehind(folder, cluster, file) : List.<Path>of()) {
             Optional<NodeDirectory> free = openIfFree(left);
@@ -95,7 +98,8 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
 
     /**
      * Returns the directories of nameless nodes that have a replica under the record of this node's
-     * arbiter, its own first. The record says whether they are current, so any node may take them.
+     * arbiter, the one that was written last first. The record says whether they are current, so
+     * any node may take them.
      */
     private List<Path> leftBehind(Path folder, String cluster, String own) {
         int place;
@@ -108,11 +112,20 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
                             nameless.matcher(each.getFileName().toString()).matches())
                     .filter(each -> NodeDirectory.hasReplica(
                             each, note -> each.endsWith(own) || (note != null && note.place() == place)))
-                    .sorted(Comparator.comparing((Path each) -> !each.endsWith(own))
-                            .thenComparing(Path::toString))
+                    .map(each -> Map.entry(each, lastWrite(each)))
+                    .sorted(Map.Entry.<Path, Long>comparingByValue().reversed())
+                    .map(Map.Entry::getKey)
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(folder + " cannot be read: " + FileErrors.text(e), e);
+        }
+    }
+
+    private static long lastWrite(Path directory) {
+        try (Stream<Path> files = Files.walk(directory.resolve("groups"))) {
+            return files.mapToLong(file -> file.toFile().lastModified()).max().orElse(0);
+        } catch (IOException | UncheckedIOException inUseOrEmpty) {
+            return 0;
         }
     }
 

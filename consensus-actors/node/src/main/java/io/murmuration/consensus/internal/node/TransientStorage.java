@@ -174,7 +174,10 @@ final class TransientStorage {
             }
             String loss = kind == GenerationNote.Kind.RESTORED
                     ? "what an admin has restored or recovered on " + self.node()
-                    : "the replica of " + self.node() + ", whose last entry was written at " + done.newest();
+                    : "the replica of " + self.node()
+                            + (done.newest().equals(Instant.EPOCH)
+                                    ? ""
+                                    : ", whose last entry was written at " + done.newest());
             LOG.warn("a cluster is built that may lack the newest writes: from={} files={}", loss, done.keptIn());
             return new Built(null, loss);
         } finally {

@@ -58,6 +58,10 @@ class ArbitersTest {
                 {"datasource", "murmuration-arbiter-jdbc"},
                 {"s3://bucket", "murmuration-arbiter-s3"},
                 {"postgres://me:SECRET@db/shop", "names no arbiter"},
+                {"host=db user=shop password=SECRET", "names no arbiter"},
+                {"me@db/shop?password=SECRET", "names no arbiter"},
+                {"10.0.0.1:5432/shop?password=SECRET", "names no arbiter"},
+                {"DataSource", "names no arbiter"},
                 {"", "names no arbiter"}
             };
             for (String[] refusal : refusals) {

@@ -2,25 +2,25 @@ package io.murmuration.consensus.internal.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.machine.Chunks;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -244,28 +244,51 @@ class TransientBackupsTest {
 
     @Test
     void theOldestBackupsMakeRoomInAFullFolderButNeverTheBest() throws IOException {
-        save(shop(9), backup(1, 1));
+        long size = Files.size(save(shop(9), backup(1, 1)));
         Path second = save(shop(9), backup(2, 2));
         Path third = save(shop(9), backup(3, 3));
 
-        Path fourth = save(withRoomFor(3), backup(4, 4));
+        Path fourth = save(withFree(size), backup(4, 4));
         assertThat(files()).containsExactly(name(second), name(third), name(fourth));
 
-        assertThatIOException().isThrownBy(() -> save(withRoomFor(1), backup(5, 5)));
-        assertThat(files()).containsExactly(name(fourth));
+        Path fifth = save(withFree(0), backup(5, 5));
+        Path sixth = save(withFree(0), backup(6, 6));
+        assertThat(files()).containsExactly(name(fifth), name(sixth));
     }
 
-    private TransientBackups withRoomFor(int backups) {
-        Arbiter real = new FolderArbiter(folder);
-        InvocationHandler small = (proxy, method, arguments) -> {
-            if (method.getName().equals("put") && files().size() >= backups) {
-                throw new IOException("No space left on device");
-            }
-            return method.invoke(real, arguments);
+    private TransientBackups withFree(long bytes) {
+        return new TransientBackups(new FolderArbiter(folder, at -> bytes), "shop", 9);
+    }
+
+    @Test
+    void aBackupThatHasFailedHalfwayIsNeverWrittenAgain() throws IOException {
+        save(shop(9), backup(1, 1));
+        Path second = save(shop(9), backup(2, 2));
+        Backup spent = backup(3, 1, 3, () -> null);
+        LongConsumer full = bytes -> {
+            throw new UncheckedIOException(new IOException("No space left on device"));
         };
-        return new TransientBackups(
-                (Arbiter) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Arbiter.class}, small),
-                "shop",
-                9);
+
+        assertThatThrownBy(() -> shop(9).save(spent, full)).hasMessageContaining("No space");
+
+        assertThatThrownBy(() -> save(shop(9), spent)).hasMessageContaining("only once");
+        assertThat(shop(9).best(null).orElseThrow().name()).isEqualTo(name(second));
+    }
+
+    @Test
+    void aBackupOfMilestone4CountsIfItsClusterHasFollowedThatOfTheRecord() throws IOException {
+        long recorded = 1L << 32;
+        long later = 2L << 32;
+        Path closed = save(shop(9), backup(recorded, 0));
+        Path newer = saveFinal(shop(9), backup(later, 1));
+        shop(9).clusters().began(recorded);
+        ClusterRecord record = record(recorded, closed, recorded);
+        assertThat(shop(9).best(record).orElseThrow().name()).isEqualTo(name(closed));
+
+        shop(9).clusters().ended(later);
+
+        assertThat(shop(9).best(record).orElseThrow())
+                .extracting(Best::name, Best::isFinal)
+                .containsExactly(name(newer), true);
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -62,12 +63,34 @@ class LocalEnvironmentTest {
         }
     }
 
+    private void leaveReplica(NodeDirectory directory, long replica, long writtenMillis) {
+        directory.found(7, replica);
+        int place = new FolderArbiter(arbiter).toString().hashCode();
+        directory.note(new GenerationNote(GenerationNote.Kind.RECORDED, place, 1, 1, 7, ""));
+        directory.logDisk("store");
+        for (String folder : List.of("groups/store", "groups")) {
+            assertThat(Path.of(directory.place(), folder).toFile().setLastModified(writtenMillis))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void ofTwoReplicasThatAreLeftItTakesTheOneThatWasWrittenLast() {
+        try (NodeDirectory first = open(7101, arbiter);
+                NodeDirectory survivor = open(7102, arbiter)) {
+            leaveReplica(first, 8, 1_000);
+            leaveReplica(survivor, 9, 2_000);
+        }
+
+        try (NodeDirectory next = open(7101, arbiter)) {
+            assertThat(next.standing()).isEqualTo(REPLICA);
+        }
+    }
+
     @Test
     void aNamelessNodeAtANewAddressTakesTheReplicaThatACrashHasLeftUnderItsArbiter() {
         try (NodeDirectory crashed = open(7101, arbiter)) {
-            crashed.found(7, 9);
-            int place = new FolderArbiter(arbiter).toString().hashCode();
-            crashed.note(new GenerationNote(GenerationNote.Kind.RECORDED, place, 1, 1, 7, ""));
+            leaveReplica(crashed, 9, 1_000);
         }
 
         try (NodeDirectory ofAnotherArbiter = open(7102, arbiter.resolve("other"));

@@ -75,7 +75,7 @@ final class ConsensusReadiness {
             return Optional.of("the new cluster takes no writes before it has its first voters");
         }
         String waiting = store.waiting();
-        if (!waiting.isEmpty() && (hasNeverFoundRecord(store) || isRefused(store))) {
+        if (!waiting.isEmpty() && (hasNeverUsedArbiter(store) || isRefused(store))) {
             return Optional.of(waiting);
         }
         Optional<NodeAdvertisement> unfit = advertised().filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT);
@@ -94,9 +94,9 @@ final class ConsensusReadiness {
     }
 
     /** A rollout must not replace the instances that can renew the lease by those that cannot. */
-    private static boolean hasNeverFoundRecord(ClusterStore store) {
+    private static boolean hasNeverUsedArbiter(ClusterStore store) {
         return store.arbiter()
-                .filter(known -> known.generation() == 0 && !known.problem().isEmpty())
+                .filter(known -> !known.hasWorked() && !known.problem().isEmpty())
                 .isPresent();
     }
 

@@ -100,7 +100,7 @@ public final class MetricSource {
             metrics.add(NodeMetrics.of(Recording.of(system)));
             coordination.ifPresent(known -> {
                 metrics.addAll(NodeMetrics.of(known.locks().stats()));
-                metrics.add(NodeMetrics.of(known.settings().backups()));
+                metrics.add(NodeMetrics.ofBackups(known.settings()));
                 metrics.addAll(NodeMetrics.ofRateLimits(known.rateLimitStats()));
                 metrics.addAll(EntityMetrics.of(known.entityStats()));
             });

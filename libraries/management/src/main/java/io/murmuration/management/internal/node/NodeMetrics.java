@@ -171,12 +171,12 @@ final class NodeMetrics {
     }
 
     /** Returns the metric of the backups on schedule that the settings ask for. */
-    static Metric of(CoordinationSettings.Backups backups) {
+    static Metric ofBackups(CoordinationSettings settings) {
         return seconds(
                 Kind.GAUGE,
                 "murmuration_backup_interval_seconds",
                 "Time between two backups on schedule; 0 if there are none",
-                backups.every());
+                settings.backupInterval());
     }
 
     static List<Metric> of(ArbiterWatch.Status arbiter) {
