@@ -178,6 +178,7 @@ public final class Arbitration implements Permit {
 
     private final Settings settings;
     private final RandomGenerator random;
+    private final long process;
     private final Effects effects;
     private final RecordCalls calls;
     private final Grounds grounds;
@@ -227,6 +228,7 @@ public final class Arbitration implements Permit {
             Settings settings, long cluster, @Nullable GenerationNote note, RandomGenerator random, Start start) {
         this.settings = settings;
         this.random = random;
+        process = random.nextLong();
         this.note = cluster == 0 ? null : note;
         effects = start.effects();
         calls = new RecordCalls(effects, random, start.nowNanos());
@@ -290,7 +292,8 @@ public final class Arbitration implements Permit {
         return isFollowed && record.state == State.CLOSED
                 ? ""
                 : "its record names cluster " + Long.toHexString(record.cluster)
-                        + ", not this one: give deployments that"
+                        + ", not this one:"
+                        + " give deployments that"
                         + " share an arbiter different cluster names, or delete the record and the backups of a store"
                         + " that is over";
     }
@@ -675,8 +678,7 @@ public final class Arbitration implements Permit {
             behindNanos = null;
         }
         if (behindNanos != null && now - behindNanos >= BEHIND_NANOS) {
-            startOver(
-                    "The replica of this node leads with less than the record knows, as after a return to an old disk image");
+            startOver("The replica of this node leads with less than the record knows, as an old disk image does");
             return "";
         }
         if (record != null && isCurrent()) {
@@ -723,8 +725,9 @@ public final class Arbitration implements Permit {
     }
 
     private void renew(ReplicaFacts store, long now) {
-        Renewal own =
-                renewal == null || renewal.term() != store.term() ? new Renewal(settings, store.term(), now) : renewal;
+        Renewal own = renewal == null || renewal.term() != store.term()
+                ? new Renewal(settings, process, store.term(), now)
+                : renewal;
         renewal = own;
         ClusterRecord record = isCurrent() ? calls.record() : adopted(store);
         boolean isBehind = record != null && own.isBehind(record, store);

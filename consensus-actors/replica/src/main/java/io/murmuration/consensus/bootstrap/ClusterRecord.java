@@ -50,6 +50,9 @@ public final class ClusterRecord {
     /** Of the leader that has written it last. A deposed leader changes nothing. */
     long term;
 
+    /** The process of that leader. Only the copy of a disk makes a second one in a term. */
+    long leader;
+
     /** 0 for none. */
     long leaseMillis;
 
@@ -151,7 +154,7 @@ public final class ClusterRecord {
         lines.add("generation " + generation);
         lines.add("cluster " + Long.toHexString(cluster));
         lines.add("state " + state.name().toLowerCase(Locale.ROOT));
-        lines.add("term " + term);
+        lines.add("term " + term + " " + Long.toHexString(leader));
         lines.add("lease " + leaseMillis + " " + waitMillis);
         lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper());
         Saved saved = backup;
@@ -201,7 +204,10 @@ public final class ClusterRecord {
             case "generation" -> generation = number(words[1]);
             case "cluster" -> cluster = id(words[1]);
             case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
-            case "term" -> term = number(words[1]);
+            case "term" -> {
+                term = number(words[1]);
+                leader = id(words[2]);
+            }
             case "lease" -> {
                 leaseMillis = number(words[1]);
                 waitMillis = number(words[2]);

@@ -15,6 +15,7 @@ final class Renewal {
     private static final long ROUND_NANOS = 2 * RecordCalls.SECOND;
 
     private final Arbitration.Settings settings;
+    private final long process;
     private final long term;
     private boolean hasWritten;
     private long writtenNanos;
@@ -31,9 +32,10 @@ final class Renewal {
 
     private QuietTimes askedBefore = QuietTimes.NONE;
 
-    Renewal(Arbitration.Settings settings, long term, long now) {
+    Renewal(Arbitration.Settings settings, long process, long term, long now) {
         roundNanos = now;
         this.settings = settings;
+        this.process = process;
         this.term = term;
     }
 
@@ -51,7 +53,10 @@ final class Renewal {
         return !hasWritten || !recorded.covers(asked) || opens(record, store);
     }
 
-    /** Returns whether the record knows a later leader, or entries that a leader must have. */
+    /**
+     * Returns whether the record knows a later or another leader, or entries that a leader must
+     * have.
+     */
     boolean isBehind(ClusterRecord record, ReplicaFacts store) {
         Saved backup = record.backup;
         // Its own backups may be newer than these facts.
@@ -59,7 +64,7 @@ final class Renewal {
                 && backup != null
                 && backup.cluster() == record.cluster
                 && store.lastIndex() < backup.index() + (term > backup.term() ? 1 : 0);
-        return record.term > term || lacksEntries;
+        return record.term > term || (record.term == term && record.leader != process) || lacksEntries;
     }
 
     boolean isDue(long intervalNanos, long now) {
@@ -73,6 +78,7 @@ final class Renewal {
     ClusterRecord next(ClusterRecord record, ReplicaFacts store, Fleet fleet, @Nullable Saved backup, long now) {
         ClusterRecord next = record.copy();
         next.term = term;
+        next.leader = process;
         if (opens(record, store)) {
             next.state = State.OPEN;
             next.isWhole = false;

@@ -403,6 +403,26 @@ class ArbiterTest {
     }
 
     @Test
+    void ofTwoCopiesOfTheOnlyVoterThatDoNotSeeEachOtherOneServes() {
+        try (Platform platform = platform(true, "expect = 1")) {
+            Instance voter = platform.start(1).get(0);
+            platform.crash(platform.running);
+            MemoryDirectory image = voter.disk.afterCrash();
+            Instance original = platform.restart(voter);
+            platform.pass(Duration.ofSeconds(10));
+            platform.cutFromNext(List.of(original), 1);
+
+            Instance copy = platform.launch(image);
+
+            platform.pass(Duration.ofSeconds(10));
+            assertThat(writes(platform, copy, "copy")).isFalse();
+            platform.pass(A_WHILE.multipliedBy(4));
+            assertThat(copy.waiting).contains("which may still run");
+            assertThat(writes(platform, original, "original")).isTrue();
+        }
+    }
+
+    @Test
     void aReplicaThatLagsContinuesFromABackupThatTheRecordDoesNotName() {
         try (Platform platform = platform(true, "backup.every = 1 hour")) {
             List<Instance> all = platform.start(3);

@@ -97,6 +97,12 @@ final class Platform implements AutoCloseable {
         return started;
     }
 
+    /** Starts an instance on the image of another's disk, as if under the same name. */
+    Instance launch(MemoryDirectory image) {
+        image.adopt(Node.name(all.size() + 1));
+        return run(all.size() + 1, image, "");
+    }
+
     /** Starts the process of a crashed instance again, with its disk. */
     Instance restart(Instance crashed) {
         return restart(crashed, "");

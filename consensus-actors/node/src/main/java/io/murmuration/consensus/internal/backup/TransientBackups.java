@@ -4,6 +4,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.BackupNames.Entry;
 import io.murmuration.consensus.log.FileErrors;
@@ -211,9 +212,7 @@ public final class TransientBackups {
         try {
             put(name, backup, progress);
         } catch (IOException e) {
-            if (FileErrors.isFull(e) || String.valueOf(e.getMessage()).contains("quota exceeded")) {
-                makeRoom(older, true);
-            }
+            failed(e);
             throw e;
         }
         Backup.Group store = backup.store();
@@ -224,9 +223,23 @@ public final class TransientBackups {
                         .toList());
     }
 
+    /** A write to the arbiter has failed. If that is full, the next one finds more room. */
+    public void failed(IOException failure) {
+        if (FileErrors.isFull(failure) || String.valueOf(failure.getMessage()).contains("quota exceeded")) {
+            try {
+                Set<String> there = list();
+                List<Entry> all = written(there);
+                all.sort(order(there));
+                makeRoom(all, true);
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+        }
+    }
+
     /**
      * Deletes the oldest backups of a folder, but never the newest, until one of twice its size
-     * fits. A final backup can be tried only once, and the store ends with it.
+     * fits beside the record. A final backup can be tried only once, and the store ends with it.
      *
      * @param failed whether a backup did not fit: then one is deleted in any case
      */
@@ -235,7 +248,7 @@ public final class TransientBackups {
             return;
         }
         try {
-            long wanted = 2 * folder.sizeOf(older.get(older.size() - 1).name());
+            long wanted = 2 * folder.sizeOf(older.get(older.size() - 1).name()) + Arbiters.RECORD_BYTES;
             // Some file systems show freed space only later.
             long missing = Math.max(failed ? 1 : 0, wanted - folder.freeBytes());
             int before = older.size();

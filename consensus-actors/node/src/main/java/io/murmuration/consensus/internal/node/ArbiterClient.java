@@ -65,6 +65,9 @@ final class ArbiterClient implements ArbiterCalls {
             } catch (Arbiters.IgnoresConditions unfit) {
                 node.execute(() -> answers.ignoresConditions(String.valueOf(unfit.getMessage())));
             } catch (Exception | LinkageError e) {
+                if (e instanceof IOException io) {
+                    backups.failed(io);
+                }
                 String why = e instanceof IOException io ? FileErrors.text(io) : String.valueOf(e.getMessage());
                 node.execute(() -> answers.failed(why));
             }

@@ -8,6 +8,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
@@ -248,12 +249,25 @@ class TransientBackupsTest {
         Path second = save(shop(9), backup(2, 2));
         Path third = save(shop(9), backup(3, 3));
 
-        Path fourth = save(withFree(size), backup(4, 4));
+        Path fourth = save(withFree(size + Arbiters.RECORD_BYTES), backup(4, 4));
         assertThat(files()).containsExactly(name(second), name(third), name(fourth));
 
         Path fifth = save(withFree(0), backup(5, 5));
         Path sixth = save(withFree(0), backup(6, 6));
         assertThat(files()).containsExactly(name(fifth), name(sixth));
+    }
+
+    @Test
+    void aSwapThatFindsTheFolderFullMakesRoomButKeepsTheNewestBackup() throws IOException {
+        save(shop(9), backup(1, 1));
+        Path second = save(shop(9), backup(2, 2));
+
+        shop(9).failed(new IOException("Permission denied"));
+        assertThat(files()).hasSize(2);
+        shop(9).failed(new IOException("No space left on device"));
+        shop(9).failed(new IOException("No space left on device"));
+
+        assertThat(files()).containsExactly(name(second));
     }
 
     private TransientBackups withFree(long bytes) {
