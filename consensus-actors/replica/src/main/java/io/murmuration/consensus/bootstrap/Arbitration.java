@@ -5,7 +5,6 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
-import io.murmuration.consensus.bootstrap.ClusterRecord.Survivor;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupSettings;
@@ -18,8 +17,6 @@ import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -164,9 +161,6 @@ public final class Arbitration implements Permit {
     private static final long RENEW_NANOS = 5 * SECOND;
     private static final long TEST_NANOS = 2 * SECOND;
 
-    /** One of two voters misses the other after this time. */
-    private static final long MISSING_NANOS = 2 * SECOND;
-
     /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
     private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
 
@@ -182,9 +176,7 @@ public final class Arbitration implements Permit {
     private final Effects effects;
     private final RecordCalls calls;
     private final Grounds grounds;
-
-    /** Since when each group of two voters has had no leader. */
-    private final SortedMap<String, Long> missing = new TreeMap<>();
+    private final Survival survival;
 
     private Phase phase;
     private Situation seen;
@@ -233,6 +225,7 @@ public final class Arbitration implements Permit {
         effects = start.effects();
         calls = new RecordCalls(effects, random, start.nowNanos());
         grounds = new Grounds(settings, calls);
+        survival = new Survival(calls, effects);
         seen = new Situation(cluster, List.of(), new Fleet("", List.of()), new Survey(List.of()));
         phase = cluster == 0 ? Phase.FOUNDING : Phase.STARTING;
         lookAroundNanos = start.nowNanos();
@@ -386,7 +379,7 @@ public final class Arbitration implements Permit {
 
     /** Returns whether to call {@link #look} again within 100 ms; otherwise 500 ms are enough. */
     public boolean isUnsettled() {
-        return phase != Phase.SERVING || !missing.isEmpty() || votersForCommands() > 0;
+        return phase != Phase.SERVING || survival.missesVoter() || votersForCommands() > 0;
     }
 
     /** Takes what the node knows now, and does what is due. */
@@ -651,7 +644,7 @@ public final class Arbitration implements Permit {
         renewal = null;
         unrecorded = null;
         behindNanos = null;
-        missing.clear();
+        survival.forget();
         seen = new Situation(0, List.of(), seen.fleet(), new Survey(List.of()));
         effects.superseded(why);
     }
@@ -682,7 +675,7 @@ public final class Arbitration implements Permit {
             return "";
         }
         if (record != null && isCurrent()) {
-            survive(record, now);
+            survival.look(record, seen.replicas(), now);
             boolean isSilent = calls.unchangedNanos() > 0 || !calls.problem().isEmpty();
             if (isSilent && (store == null || !store.hearsLeader())) {
                 lookAround(now);
@@ -767,38 +760,6 @@ public final class Arbitration implements Permit {
         return store.voters().stream()
                 .map(voter -> seen.fleet().named(voter.node()))
                 .allMatch(each -> each != null && each.member().isLive() && each.holds(seen.cluster()));
-    }
-
-    /** The arbiter gives its vote to one of two voters. */
-    private void survive(ClusterRecord record, long now) {
-        List<ReplicaFacts> alone = seen.replicas().stream()
-                .filter(each -> each.isOneOfTwo() && !each.hearsLeader())
-                .toList();
-        missing.keySet().retainAll(alone.stream().map(ReplicaFacts::group).toList());
-        for (ReplicaFacts each : alone) {
-            long since = missing.computeIfAbsent(each.group(), group -> now);
-            Survivor last = record.survivors.get(each.group());
-            Survivor own = new Survivor(each.replica(), each.term());
-            boolean mayAsk = record.letsSurvive(each.group(), each.replica(), each.lastTerm());
-            if (each.isSealed() && own.equals(last)) {
-                effects.takeOver(each.group(), each.term());
-            } else if (mayAsk && now - since >= MISSING_NANOS && calls.mayCall(now)) {
-                askForVote(record, each, now);
-            }
-        }
-    }
-
-    private void askForVote(ClusterRecord record, ReplicaFacts voter, long now) {
-        Survivor last = record.survivors.get(voter.group());
-        if (!calls.hasAnsweredWithin(SECOND, now)) {
-            calls.read(now);
-        } else if (!voter.isSealed() || (last != null && last.term() >= voter.term())) {
-            effects.seal(voter.group());
-        } else {
-            ClusterRecord next = record.copy();
-            next.survivors.put(voter.group(), new Survivor(voter.replica(), voter.term()));
-            calls.swap(next, now);
-        }
     }
 
     /** Other voters may reach the arbiter where this node does not. */
@@ -889,7 +850,7 @@ public final class Arbitration implements Permit {
                 Objects.toString(calls.version(), ""));
         phase = Phase.BUILDING;
         renewal = null;
-        missing.clear();
+        survival.forget();
         effects.build(new Claim(note, former, fromReplica, fromReplica ? seen.store() : null, next.quiet));
     }
 
@@ -944,6 +905,8 @@ public final class Arbitration implements Permit {
             return "this node waits for the arbiter" + (calls.problem().isEmpty() ? "" : ": " + calls.problem());
         } else if (isSealed && (record == null || isReplaced())) {
             return record == null ? "this node waits for the arbiter: its record is missing" : "";
+        } else if (!isSealed && record != null && isOutrun(record)) {
+            return "";
         } else if (!isSealed && record != null && record.state != State.CLOSED && !isExpired(record)) {
             return "this node has a restored cluster, and waits until cluster " + Long.toHexString(record.cluster)
                     + " has not renewed its record for " + record.waitMillis / 1_000 + " s: stop its instances";
@@ -951,6 +914,27 @@ public final class Arbitration implements Permit {
             build(true, !isSealed);
         }
         return whyNotBuilt();
+    }
+
+    /** A person's consent is for one generation. Gives up if another has begun, and says so. */
+    private boolean isOutrun(ClusterRecord record) {
+        GenerationNote own = Objects.requireNonNull(note);
+        if (own.generation() == 0) {
+            store(new GenerationNote(
+                    Kind.RESTORED, settings.place(), record.store, record.generation, seen.cluster(), ""));
+        }
+        if (own.generation() == 0 || own.generation() == record.generation) {
+            return false;
+        }
+        String why = "Cluster " + Long.toHexString(record.cluster) + " has begun while this node waited with its own";
+        if (record.formers.stream().anyMatch(former -> ClusterIdLineage.continues(seen.cluster(), former))) {
+            // The cluster that the person has recovered at running nodes has recovered by itself.
+            startOver(why);
+        } else {
+            phase = Phase.STOPPED;
+            effects.stop(why + ". Stop all instances, restore again, and start the others when this one is ready");
+        }
+        return true;
     }
 
     private String closeRecord(long now) {

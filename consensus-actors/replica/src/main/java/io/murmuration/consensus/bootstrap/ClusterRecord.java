@@ -154,7 +154,8 @@ public final class ClusterRecord {
         lines.add("generation " + generation);
         lines.add("cluster " + Long.toHexString(cluster));
         lines.add("state " + state.name().toLowerCase(Locale.ROOT));
-        lines.add("term " + term + " " + Long.toHexString(leader));
+        lines.add("term " + term);
+        lines.add("leader " + Long.toHexString(leader));
         lines.add("lease " + leaseMillis + " " + waitMillis);
         lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper());
         Saved saved = backup;
@@ -204,10 +205,8 @@ public final class ClusterRecord {
             case "generation" -> generation = number(words[1]);
             case "cluster" -> cluster = id(words[1]);
             case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
-            case "term" -> {
-                term = number(words[1]);
-                leader = id(words[2]);
-            }
+            case "term" -> term = number(words[1]);
+            case "leader" -> leader = id(words[1]);
             case "lease" -> {
                 leaseMillis = number(words[1]);
                 waitMillis = number(words[2]);

@@ -2,6 +2,7 @@ package io.murmuration.consensus.bootstrap;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the directory of a transient node says about its cluster and the record. Files without a
@@ -40,6 +41,11 @@ public record GenerationNote(Kind kind, int place, long store, long generation, 
 
     static GenerationNote of(Kind kind, int place, ClusterRecord record) {
         return new GenerationNote(kind, place, record.store, record.generation, record.cluster, "");
+    }
+
+    /** Returns whether there is a note, and a person has made its cluster. */
+    public static boolean isRestored(@Nullable GenerationNote note) {
+        return note != null && note.kind == Kind.RESTORED;
     }
 
     /** Returns whether the node has built the cluster, and has not found it in the record yet. */

@@ -76,7 +76,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     /** Returns whether the node must neither start a replica nor join a cluster. */
     boolean holdsFiles() {
-        return !isUnfit && (core.holdsFiles() || GenerationNote.RESTORED.equals(files.note()));
+        return !isUnfit && (core.holdsFiles() || GenerationNote.isRestored(files.note()));
     }
 
     /** Returns whether this process has built the cluster that the node enters now. */
@@ -162,7 +162,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         if (life.isChangingFiles()) {
             process.after(SOON, () -> pass(input));
         } else if (core.phase() != Phase.STOPPED) {
-            if (!core.holdsFiles() && GenerationNote.RESTORED.equals(files.note())) {
+            if (!core.holdsFiles() && GenerationNote.isRestored(files.note())) {
                 core.restored(files.cluster(), process.nowNanos());
             }
             input.accept(core, process.nowNanos());

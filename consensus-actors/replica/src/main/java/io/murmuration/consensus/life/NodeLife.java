@@ -169,7 +169,7 @@ public final class NodeLife {
         if (identity == null) {
             return;
         }
-        if (GenerationNote.RESTORED.equals(files.note())) {
+        if (GenerationNote.isRestored(files.note())) {
             // No record decides about this cluster, now or after a change of the settings.
             attempt(() -> files.note(null));
         }

@@ -25,6 +25,7 @@ class RecordCallsTest {
             cluster c1
             state forming
             term 0
+            leader 0
             lease 20000 30000
             quiet 1 2 3 4
             backup a.backup c0 5 6

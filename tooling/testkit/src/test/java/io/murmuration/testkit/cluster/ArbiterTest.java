@@ -1,7 +1,9 @@
 package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Session;
@@ -10,8 +12,11 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -419,6 +424,29 @@ class ArbiterTest {
             platform.pass(A_WHILE.multipliedBy(4));
             assertThat(copy.waiting).contains("which may still run");
             assertThat(writes(platform, original, "original")).isTrue();
+        }
+    }
+
+    @Test
+    void aRestoredNodeThatAnotherClaimHasOutrunStopsAndUndoesNothing() {
+        try (Platform platform = platform(true, "expect = 1")) {
+            Instance first = platform.start(1).get(0);
+            platform.crash(platform.running);
+            MemoryDirectory restored = first.disk.afterCrash();
+            try (NodeDirectory directory = restored.open()) {
+                ClusterRecovery.recover(
+                        directory, 77, new ReplicaAddress(1, first.name(), "node-1:1"), QuietTimes.LEAST);
+            }
+            Instance empty = platform.launch(1, "").get(0);
+            platform.pass(Duration.ofSeconds(20));
+
+            Instance late = platform.restart(first, restored);
+            platform.listed.remove(Links.address(late.number));
+            platform.await(empty.joined);
+            platform.pass(A_WHILE);
+
+            assertThatThrownBy(() -> platform.await(late.joined)).hasMessageContaining("restore again");
+            assertThat(writes(platform, empty, "on")).isTrue();
         }
     }
 

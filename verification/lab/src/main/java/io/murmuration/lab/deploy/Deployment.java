@@ -169,7 +169,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     /** If the former cluster goes on after a recovery, the person replaces that instance. */
     void recovered(Pod pod) {
         after(90 * SECOND, () -> {
-            if (pod.stays() && GenerationNote.RESTORED.equals(pod.note)) {
+            if (pod.stays() && GenerationNote.isRestored(pod.note)) {
                 remove(pod);
                 start(1);
             }

@@ -139,7 +139,7 @@ final class PodFiles implements NodeFiles {
     public void build(Claim claim, Consumer<Built> then, Consumer<Exception> failed) {
         long cluster = claim.note().cluster();
         node.note("builds cluster " + Judge.shown(cluster) + (claim.fromReplica() ? " from its replica" : ""));
-        boolean isByPerson = GenerationNote.RESTORED.equals(pod.note);
+        boolean isByPerson = GenerationNote.isRestored(pod.note);
         world.judge.builds(cluster, isByPerson);
         Consumer<Built> built = done -> {
             pod.note = claim.note();

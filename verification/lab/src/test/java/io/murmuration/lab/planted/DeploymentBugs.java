@@ -58,7 +58,7 @@ final class DeploymentBugs {
                     .at("bootstrap.RecordCalls", "MILLI / 20 * 19;", "MILLI * 3;")
                     .foundBy("ONE_CLUSTER"),
             Bug.of("arbiter", "one of two voters takes over without the record")
-                    .at("bootstrap.Arbitration", "each.isSealed() && own.equals(last)", "each.isSealed()")
+                    .at("bootstrap.Survival", "each.isSealed() && own.equals(last)", "each.isSealed()")
                     .foundBy("WRITES_KEPT", "TOKENS_RISE", "ONE_HOLDER", "SOUND"),
             Bug.of("arbiter", "a claim forgets the quiet times of the record")
                     .at("bootstrap.ClusterRecord", "next.quiet = former.quiet;", "")
