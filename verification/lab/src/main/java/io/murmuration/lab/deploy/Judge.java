@@ -94,6 +94,9 @@ final class Judge {
 
     private final Set<Long> recoveries = new HashSet<>();
 
+    /** The clusters of surviving replicas, which serve at once even if a backup had more. */
+    private final Set<Long> byReplica = new HashSet<>();
+
     /** The cluster of the record; without an arbiter, the one that was founded last. */
     private long newest;
 
@@ -262,7 +265,10 @@ final class Judge {
     }
 
     /** A node begins to build a cluster. */
-    void builds(long id, boolean isByPerson) {
+    void builds(long id, boolean isByPerson, boolean hasReplica) {
+        if (hasReplica) {
+            byReplica.add(id);
+        }
         Map<Long, Long> revisions = new HashMap<>();
         clusters.forEach((former, each) -> revisions.put(former, isByPerson && former == newest ? 0 : each.backedUp));
         backedUpBefore.put(id, revisions);
@@ -282,7 +288,8 @@ final class Judge {
         String backup = Objects.requireNonNull(cluster(id).founding.origin()).backup();
         Saved named = record.backup();
         Invariant.ORIGIN_NAMED.require(
-                backup.isEmpty() || (named != null && named.file().equals(backup) && isForming()),
+                backup.isEmpty()
+                        || (named != null && named.file().equals(backup) && (isForming() || byReplica.contains(id))),
                 () -> shown(id) + " comes from " + backup + ", and is " + record.state() + " with " + named);
         if (newest == 0) {
             world.after(0, this::sampleAbility);

@@ -140,7 +140,7 @@ final class PodFiles implements NodeFiles {
         long cluster = claim.note().cluster();
         node.note("builds cluster " + Judge.shown(cluster) + (claim.fromReplica() ? " from its replica" : ""));
         boolean isByPerson = GenerationNote.isRestored(pod.note);
-        world.judge.builds(cluster, isByPerson);
+        world.judge.builds(cluster, isByPerson, claim.fromReplica());
         Consumer<Built> built = done -> {
             pod.note = claim.note();
             node.after(node.random.nextLong(WORK_NANOS), () -> then.accept(done));

@@ -10,6 +10,8 @@ import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.management.internal.http.ClusterStore;
 import io.murmuration.management.internal.http.ManagedNode;
 import io.murmuration.management.internal.http.Metric;
@@ -194,6 +196,17 @@ final class TroubledNode implements ManagedNode {
         @Override
         public CompletionStage<AutopilotReport> autopilot() {
             return CompletableFuture.completedFuture(REPORT);
+        }
+
+        @Override
+        public Optional<ArbiterWatch.Status> arbiter() {
+            return Optional.of(
+                    new ArbiterWatch.Status("/mnt/backups", 2, 30_000, "it is away", "a backup", false, true));
+        }
+
+        @Override
+        public CompletionStage<QuietTimes> quietTimes() {
+            return CompletableFuture.completedFuture(QuietTimes.LEAST);
         }
 
         @Override

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -103,7 +104,8 @@ public final class TransientBackups {
         all.sort(order(there).reversed());
         for (Entry each : all) {
             boolean counts = record == null || names.isImported(each.name()) || each.revision() <= recordedRevision;
-            Backup.Summary summary = counts ? verify(each.name()) : ofCluster(each.name(), record);
+            Backup.Summary summary =
+                    counts ? verify(each.name()) : ofCluster(each.name(), Objects.requireNonNull(record));
             if (summary != null) {
                 Backup.Group store = BackupReader.storeOf(summary);
                 Saved saved = new Saved(each.name(), summary.head().clusterId(), store.term(), store.index());
@@ -116,22 +118,26 @@ public final class TransientBackups {
         return Optional.empty();
     }
 
-    /** Returns null for a backup of another cluster, or one that was never read back. */
-    private Backup.@Nullable Summary ofCluster(String name, @Nullable ClusterRecord record) {
+    /** Returns null for a backup of a former cluster, or one that was never read back. */
+    private Backup.@Nullable Summary ofCluster(String name, ClusterRecord record) throws IOException {
+        Backup.Summary summary;
         try {
-            Backup.Summary summary = verify(name);
-            long cluster = summary.head().clusterId();
-            if (record != null
-                    && (cluster == record.cluster()
-                            || (!record.isOver(cluster) && clusters().follows(cluster, record.cluster())))) {
-                return summary;
-            }
-            LOG.warn("a newer backup is left out, as its cluster was not the current one: file={}", locate(name));
-            return null;
+            summary = verify(name);
         } catch (IOException e) {
             LOG.warn("a backup that the record does not name is left out: reason={}", e.getMessage());
             return null;
         }
+        long cluster = summary.head().clusterId();
+        if (cluster != record.cluster() && record.isOver(cluster)) {
+            return null;
+        }
+        // The first record of a cluster of milestone 4 names no backup, and no former cluster.
+        boolean isOrigin = record.backup() == null && clusters().follows(record.cluster(), cluster);
+        if (cluster != record.cluster() && !isOrigin && !clusters().follows(cluster, record.cluster())) {
+            throw new IOException("the backup " + locate(name) + " is newer than the record, which does not know its"
+                    + " cluster: delete the record to continue from that backup, or else move the backup away");
+        }
+        return summary;
     }
 
     private List<Entry> imported(Set<String> there) throws IOException {
@@ -221,6 +227,21 @@ public final class TransientBackups {
                 older.subList(0, Math.max(0, older.size() + 1 - kept)).stream()
                         .map(Entry::name)
                         .toList());
+    }
+
+    /**
+     * Refuses a backup if the arbiter has become another since the record was read, as by a late
+     * mount. The next claim there would not know what to do with it.
+     *
+     * @param recorded the cluster in the record as last read; 0 for none
+     */
+    public void refuseIfForeign(Backup backup, long recorded) throws IOException {
+        long now = arbiter.read(prefix() + "record")
+                .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())
+                .orElse(recorded);
+        if (now != backup.head().clusterId() && now != recorded) {
+            throw new IOException("the record in " + arbiter + " names another cluster now");
+        }
     }
 
     /** A write to the arbiter has failed. If that is full, the next one finds more room. */

@@ -42,6 +42,9 @@ final class ArbiterClient implements ArbiterCalls {
 
     private volatile String whyNoBackup = "";
 
+    /** The cluster in the record as last read; 0 for none. */
+    private volatile long recorded;
+
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
         this.node = node;
         this.arbiter = arbiter;
@@ -143,6 +146,7 @@ final class ArbiterClient implements ArbiterCalls {
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
         ClusterRecord record = known.record();
+        recorded = record == null ? 0 : record.cluster();
         watch.publish(new ArbiterWatch.Status(
                 place(),
                 record == null ? 0 : record.generation(),
@@ -172,6 +176,7 @@ final class ArbiterClient implements ArbiterCalls {
                 if (!whyNoBackup.isEmpty()) {
                     throw new IOException(whyNoBackup);
                 }
+                backups.refuseIfForeign(backup, recorded);
                 Written next = backups.save(backup, bytes -> {});
                 node.execute(() -> saved.accept(new Kept(next, backup.revision())));
                 return backups.locate(next.saved().file());
@@ -182,7 +187,7 @@ final class ArbiterClient implements ArbiterCalls {
     /** Stores the last backup of this node, and passes null if that fails. */
     void saveLast(Backup last, boolean isFinal, LongConsumer progress, Consumer<@Nullable StoredBackup> then) {
         node.aside(
-                () -> Optional.ofNullable(storage.save(last, isFinal, progress)),
+                () -> Optional.ofNullable(storage.save(last, isFinal, recorded, progress)),
                 written -> then.accept(
                         written.map(each -> new Kept(each, last.revision())).orElse(null)),
                 error -> {

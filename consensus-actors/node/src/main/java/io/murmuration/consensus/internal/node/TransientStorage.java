@@ -272,13 +272,14 @@ final class TransientStorage {
 
     /** Stores the last backup of this node. Returns null if that has failed. */
     @Nullable
-    Written save(Backup last, boolean isFinal, LongConsumer progress) {
+    Written save(Backup last, boolean isFinal, long recorded, LongConsumer progress) {
         if (isFinal) {
             LOG.info(
                     "writing the final backup, which is lost if this process ends first: revision={}", last.revision());
         }
         try {
             TransientBackups all = Objects.requireNonNull(backups);
+            all.refuseIfForeign(last, recorded);
             Written written = all.save(last, progress);
             if (!isFinal) {
                 LOG.info(

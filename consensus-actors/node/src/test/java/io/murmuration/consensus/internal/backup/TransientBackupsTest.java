@@ -210,6 +210,8 @@ class TransientBackupsTest {
                 "cluster " + Long.toHexString(cluster),
                 "backup " + name(backup) + " " + Long.toHexString(ofCluster) + " 1 1",
                 "whole true",
+                "former 6",
+                "former 7",
                 "end");
         return ClusterRecord.decode(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -270,6 +272,17 @@ class TransientBackupsTest {
         assertThat(files()).containsExactly(name(second));
     }
 
+    @Test
+    void aBackupIsRefusedWhereTheRecordOfAnotherClusterHasAppeared() throws IOException {
+        Path real = save(shop(9), backup(5, 0));
+        shop(9).refuseIfForeign(backup(8, 1), 8);
+        String record = "murmuration-record 1\ngeneration 1\ncluster 5\nend";
+        new FolderArbiter(folder).swap(shop(9).prefix() + "record", null, record.getBytes(StandardCharsets.UTF_8));
+
+        assertThatIOException().isThrownBy(() -> shop(9).refuseIfForeign(backup(8, 1), 8));
+        assertThat(files()).contains(name(real));
+    }
+
     private TransientBackups withFree(long bytes) {
         return new TransientBackups(new FolderArbiter(folder, at -> bytes), "shop", 9);
     }
@@ -297,7 +310,9 @@ class TransientBackupsTest {
         Path newer = saveFinal(shop(9), backup(later, 1));
         shop(9).clusters().began(recorded);
         ClusterRecord record = record(recorded, closed, recorded);
-        assertThat(shop(9).best(record).orElseThrow().name()).isEqualTo(name(closed));
+        assertThatIOException()
+                .isThrownBy(() -> shop(9).best(record))
+                .withMessageContaining("does not know its cluster");
 
         shop(9).clusters().ended(later);
 
