@@ -26,5 +26,6 @@ enum Count {
     /** Voters that ended without a handover, because a fault kept them from a majority. */
     VOTERS_CUT_OFF,
     MAJORITIES_LOST,
-    LASTING_RUNS
+    LASTING_RUNS,
+    LEASED_RUNS
 }

@@ -61,6 +61,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     protected void run() {
         try {
             tally().add(Count.LASTING_RUNS, plan().isTransient() ? 0 : 1);
+            tally().add(Count.LEASED_RUNS, plan().hasLease() ? 1 : 0);
             writers.forEach(Writer::work);
             lockers.forEach(Locker::work);
             for (Fault<Action> action : plan().faults()) {
