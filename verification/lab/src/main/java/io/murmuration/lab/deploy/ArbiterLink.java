@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -138,8 +139,16 @@ final class ArbiterLink implements ArbiterCalls {
     void best(@Nullable ClusterRecord former, Consumer<Optional<Best>> then, Consumer<String> failed) {
         call(
                 () -> {
-                    Optional<Best> best = arbiter.backups.best(former);
-                    return () -> then.accept(best);
+                    try {
+                        Optional<Best> best = arbiter.backups.best(former);
+                        return () -> then.accept(best);
+                    } catch (IOException e) {
+                        // Only a call that another claim has overtaken may be refused.
+                        if (former == null || Objects.requireNonNull(arbiter.record).cluster() == former.cluster()) {
+                            throw e;
+                        }
+                        return () -> failed.accept(String.valueOf(e.getMessage()));
+                    }
                 },
                 failed);
     }

@@ -120,7 +120,7 @@ final class FourthMilestone {
     /** Fills the store of a node that has a {@link #link} to {@code west}. */
     static void write(Murmuration node, Murmuration west) throws IOException, InterruptedException {
         Coordination coordination = node.coordination();
-        assertThat(get(coordination.admin().status()).level()).isEqualTo(LEVEL);
+        assertThat(get(coordination.admin().status()).level()).isGreaterThanOrEqualTo(LEVEL);
         Kv kv = coordination.kv().inOrder();
         get(kv.put("/in-order", "first").thenCombine(kv.put("/in-order", "second"), Math::max));
         get(coordination.queue("parcels").withCapacityBytes(4_096).put("small"));

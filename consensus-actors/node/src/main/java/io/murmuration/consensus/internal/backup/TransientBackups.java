@@ -134,6 +134,9 @@ public final class TransientBackups {
         // The first record of a cluster of milestone 4 names no backup, and no former cluster.
         boolean isOrigin = record.backup() == null && clusters().follows(record.cluster(), cluster);
         if (cluster != record.cluster() && !isOrigin && !clusters().follows(cluster, record.cluster())) {
+            if (recorded(record.cluster()) != record.cluster()) {
+                throw new IOException("another node has founded a cluster meanwhile");
+            }
             throw new IOException("the backup " + locate(name) + " is newer than the record, which does not know its"
                     + " cluster: delete the record to continue from that backup, or else move the backup away");
         }
@@ -236,12 +239,16 @@ public final class TransientBackups {
      * @param recorded the cluster in the record as last read; 0 for none
      */
     public void refuseIfForeign(Backup backup, long recorded) throws IOException {
-        long now = arbiter.read(prefix() + "record")
-                .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())
-                .orElse(recorded);
+        long now = recorded(recorded);
         if (now != backup.head().clusterId() && now != recorded) {
             throw new IOException("the record in " + arbiter + " names another cluster now");
         }
+    }
+
+    private long recorded(long ifMissing) throws IOException {
+        return arbiter.read(prefix() + "record")
+                .map(stored -> ClusterRecord.decode(stored.bytes()).cluster())
+                .orElse(ifMissing);
     }
 
     /** A write to the arbiter has failed. If that is full, the next one finds more room. */
