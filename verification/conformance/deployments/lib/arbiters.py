@@ -109,6 +109,9 @@ class Seaweed(Server):
         self.command += [f"-ip={ARBITER}", "-master.telemetry=false", "-master.peers=none"]
         self.command += ["-master.volumeSizeLimitMB=256", "-volume.max=32", "-volume.minFreeSpace=0"]
         self.command += [f"-filer.localSocket={self.folder}/filer.sock", f"-s3.localSocket={self.folder}/s3.sock"]
+        # Its parts meet at sockets in /tmp that are named after these ports, whatever the network namespace.
+        for place, part in enumerate(["master", "volume", "filer", "s3"]):
+            self.command += [f"-{part}.port.grpc={20000 + os.getpid() % 3000 * 4 + place}"]
         self.command += ["-s3", "-s3.port.iceberg=0", f"-s3.config={self.folder}/users.json"]
         curl = [kit.need("curl"), "--fail", "--noproxy", "*", "--max-time", "10", "--user", f"{key}:{secret}"]
         curl += ["--aws-sigv4", "aws:amz:us-east-1:s3", "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-X", "PUT"]

@@ -261,9 +261,12 @@ public final class NodeLife {
 
     /** Stops the replicas, does something with the files, and may then enter any cluster. */
     void leaveCluster(Runnable then) {
-        process.forgetCluster();
         waiting = "";
-        stopReplicas(then);
+        stopReplicas(() -> {
+            // Every cluster hears a node that has none, so no replica may be left to speak.
+            process.forgetCluster();
+            then.run();
+        });
     }
 
     /** Joins as a new replica. The old one may lack entries that it has acknowledged. */

@@ -145,8 +145,16 @@ final class Outgoing implements Connection.Owner {
         return rests && queue.isEmpty() && notices.isEmpty() && pendingReports == 0;
     }
 
-    /** Tells the peer to which cluster this node belongs. */
-    void identify(LinkFrame.Identify frame) {
+    /**
+     * Tells the peer to which cluster this node belongs.
+     *
+     * @param moved whether it has left one, whose messages must not reach the next
+     */
+    void identify(LinkFrame.Identify frame, boolean moved) {
+        if (moved && lane != Lane.CLIENT && state != State.OPEN) {
+            notices.clear();
+            shared.counts.droppedStale += queue.clear();
+        }
         if (connection != null) {
             connection.send(frame);
         }

@@ -125,15 +125,16 @@ public final class SocketTransport implements Transport {
         long former = shared.handshake.clusterId();
         shared.handshake.identify(clusterId);
         LinkFrame.Identify frame = new LinkFrame.Identify(clusterId);
+        boolean moved = former != 0 && former != clusterId;
         for (Outgoing[] lanes : peers.all()) {
             for (Outgoing lane : lanes) {
                 if (lane != null) {
-                    lane.identify(frame);
+                    lane.identify(frame, moved);
                 }
             }
         }
         for (Incoming connection : List.copyOf(incoming)) {
-            connection.identify(frame, former != 0 && former != clusterId);
+            connection.identify(frame, moved);
         }
     }
 

@@ -208,6 +208,19 @@ class SocketTransportTest {
     }
 
     @Test
+    void whatAReplicaHasSentInOneClusterDoesNotReachTheNext() throws InterruptedException {
+        here.identify(0xabc);
+        there.identify(0xdef);
+        here.send(there, heartbeat(1));
+        here.next(Unreachable.class);
+
+        here.identify(0xdef);
+        here.send(there, heartbeat(2));
+
+        assertThat(there.next(Received.class).packet()).isEqualTo(heartbeat(2));
+    }
+
+    @Test
     void aConnectionFromBeforeTheBootstrapEndsIfTheClustersDiffer() throws InterruptedException {
         here.send(there, query(1));
         there.next(Received.class);
