@@ -101,7 +101,7 @@ final class Database {
             }
             throw e.getCause() instanceof SQLException failure
                     ? failure
-                    : new SQLException(e.getCause().toString(), e);
+                    : new SQLException(String.valueOf(e.getCause()), e);
         }
     }
 

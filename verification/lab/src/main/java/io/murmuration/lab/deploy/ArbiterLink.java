@@ -144,7 +144,8 @@ final class ArbiterLink implements ArbiterCalls {
                         return () -> then.accept(best);
                     } catch (IOException e) {
                         // Only a call that another claim has overtaken may be refused.
-                        if (former == null || Objects.requireNonNull(arbiter.record).cluster() == former.cluster()) {
+                        if (former == null
+                                || Objects.requireNonNull(arbiter.record).cluster() == former.cluster()) {
                             throw e;
                         }
                         return () -> failed.accept(String.valueOf(e.getMessage()));

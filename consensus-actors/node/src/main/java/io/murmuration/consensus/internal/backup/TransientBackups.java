@@ -109,7 +109,7 @@ public final class TransientBackups {
             if (summary != null) {
                 Backup.Group store = BackupReader.storeOf(summary);
                 Saved saved = new Saved(each.name(), summary.head().clusterId(), store.term(), store.index());
-                boolean isFinal = record == null || clusters().follows(saved.cluster(), record.cluster())
+                boolean isFinal = (record == null || clusters().follows(saved.cluster(), record.cluster()))
                         ? there.contains(BackupNames.mark(each.name()))
                         : record.isWhole() && saved.equals(recorded);
                 return Optional.of(new Best(saved, isFinal, summary.head().taken(), summary.bytes()));
