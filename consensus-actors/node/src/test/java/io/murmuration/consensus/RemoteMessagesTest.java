@@ -238,7 +238,7 @@ class RemoteMessagesTest {
         sender.kit.system().eventStream().tell(new EventStream.Subscribe<>(Dropped.class, refusals.getRef()));
         remote.tell(new Odd("pauses the remoting"));
 
-        CompletableFuture.runAsync(() ->
+        CompletableFuture<Void> sent = CompletableFuture.runAsync(() ->
                 IntStream.range(0, 5_000).forEach(row -> remote.tell(new Row(row, List.of()))));
         try {
             // The sender tries again every millisecond.
@@ -248,6 +248,7 @@ class RemoteMessagesTest {
             MAY_GO_ON.complete("at last");
         }
 
+        get(sent);
         ordinary.expectMessage(PATIENCE, new Odd("at last"));
         assertThat(ordinary.receiveSeveralMessages(5_000, PATIENCE).stream()
                         .map(row -> ((Row) row).number())

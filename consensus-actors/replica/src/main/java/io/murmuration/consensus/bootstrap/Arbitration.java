@@ -319,7 +319,7 @@ public final class Arbitration implements Permit {
         return 1L + Math.floorMod(settings.place(), 0xff);
     }
 
-    /** What another arbiter has recorded says nothing about this one. */
+    /** A note counts only if it was made at this arbiter. */
     private boolean hadRecord() {
         return (note != null && note.place() == settings.place()) || othersHaveRecord;
     }

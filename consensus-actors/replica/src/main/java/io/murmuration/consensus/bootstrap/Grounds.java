@@ -135,7 +135,7 @@ final class Grounds {
                 .toList();
     }
 
-    /** Returns a voter that the seeds list, and at whose address nobody answers. */
+    /** Returns a voter that the seeds list and that does not answer. */
     private static @Nullable Address mayReturn(ClusterRecord record, Situation seen, @Nullable List<Address> seeds) {
         return record.voters.stream()
                 .filter(voter -> seeds == null || seeds.stream().anyMatch(voter::isSameAs))

@@ -133,7 +133,7 @@ final class RecordCalls {
     }
 
     /**
-     * Returns for how long nobody has changed the record although the arbiter worked, up to the
+     * Returns for how long the record has kept its version while the arbiter worked, up to the
      * last call that found it; negative if there is no such time.
      */
     long unchangedNanos() {

@@ -34,7 +34,7 @@ final class CommandPermits {
     private final Set<Long> waitingSessions = new TreeSet<>();
     private final ArrayDeque<Proposed> unapplied = new ArrayDeque<>();
 
-    /** Of the commands that the last sorting has let pass. */
+    /** The longest reliance among the commands that {@link #sort} has passed last. */
     private QuietTimes passed = QuietTimes.NONE;
 
     private int waiting;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GoneVoters {
 
-    /** What lets the store go on without a person. */
+    /** The ways in which the store goes on without a person. */
     public enum Help {
         NONE,
         /** One of two voters goes on alone. */

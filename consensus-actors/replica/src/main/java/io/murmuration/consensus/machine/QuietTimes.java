@@ -19,7 +19,7 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
     public static final QuietTimes NONE = new QuietTimes(0, 0, 0, 0);
 
     /**
-     * What the default settings need. A record never has less, so such grants never wait for it.
+     * The times of the default settings. A record has at least these, so such grants never wait.
      */
     public static final QuietTimes LEAST = new QuietTimes(10_000, 5_000, 0, 0);
 

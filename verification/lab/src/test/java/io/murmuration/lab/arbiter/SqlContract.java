@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What an arbiter in a SQL database does, too. */
+/** The further tests of an arbiter in a SQL database. */
 abstract class SqlContract extends ServerContract {
 
     private String database;
