@@ -323,7 +323,7 @@ public record CoordinationSettings(
     @InternalApi
     public QuietTimes quietTimes() {
         return new QuietTimes(
-                locks.sessionTtl().toMillis(), client.candidateTtl().toMillis(), 0, 0);
+                locks.sessionTtl().toMillis(), client.candidateTtl().toMillis(), 0, 0, 0);
     }
 
     /** Returns where a transient node has its record and its backups; empty if nowhere. */

@@ -1,6 +1,9 @@
 package io.murmuration.consensus;
 
 import akka.annotation.InternalApi;
+import io.murmuration.consensus.consul.ConsulCodec;
+import io.murmuration.consensus.consul.ConsulRequest;
+import io.murmuration.consensus.consul.ConsulResult;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Children;
 import io.murmuration.consensus.api.Compare;
@@ -121,6 +124,14 @@ public final class Kv {
     @InternalApi
     public CompletionStage<TxnResult> commitConsul(Txn txn) {
         return groupClient.command(() -> StoreCodec.encodeConsul(txn), StoreCodec::decodeTxnResult);
+    }
+
+    /** Changes the sessions of Consul's port, or runs one of its transactions. */
+    @InternalApi
+    public CompletionStage<ConsulResult> askConsul(ConsulRequest request) {
+        return request.writes()
+                ? groupClient.command(() -> ConsulCodec.encode(request), ConsulCodec::decode)
+                : groupClient.query(ReadMode.LINEARIZABLE, () -> ConsulCodec.encode(request), ConsulCodec::decode);
     }
 
     /** Runs a transaction of etcd's API through the log. */

@@ -157,7 +157,8 @@ public final class ClusterRecord {
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
         lines.add("lease " + leaseMillis + " " + waitMillis);
-        lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper());
+        lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper()
+                + " " + quiet.consul());
         Saved saved = backup;
         if (saved != null) {
             lines.add("backup " + saved.file() + " " + Long.toHexString(saved.cluster()) + " " + saved.term() + " "
@@ -228,6 +229,7 @@ public final class ClusterRecord {
             case ELECTIONS -> 1;
             case ETCD -> 2;
             case ZOOKEEPER -> 3;
+            case CONSUL -> 4;
         };
     }
 

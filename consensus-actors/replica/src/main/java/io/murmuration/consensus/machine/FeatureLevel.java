@@ -97,6 +97,9 @@ public final class FeatureLevel {
     /** The cluster has a record at its arbiter, and the store keeps {@link QuietTimes}. */
     public static final int ARBITER = 16;
 
+    /** Sessions, locks and transactions of Consul's port. */
+    public static final int CONSUL_SESSIONS = 16;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = ARBITER;
 

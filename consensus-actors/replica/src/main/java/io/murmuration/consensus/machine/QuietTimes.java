@@ -6,29 +6,31 @@ import java.util.function.ToLongFunction;
  * For how long holders may rely on what a cluster has granted: the longest TTL plus delay of each
  * kind, in milliseconds. A successor that may lack writes grants nothing of a kind for that time.
  */
-public record QuietTimes(long locks, long elections, long etcd, long zookeeper) {
+public record QuietTimes(long locks, long elections, long etcd, long zookeeper, long consul) {
 
     /** What is granted. */
     public enum Kind {
         LOCKS,
         ELECTIONS,
         ETCD,
-        ZOOKEEPER
+        ZOOKEEPER,
+        CONSUL
     }
 
-    public static final QuietTimes NONE = new QuietTimes(0, 0, 0, 0);
+    public static final QuietTimes NONE = new QuietTimes(0, 0, 0, 0, 0);
 
     /**
      * The times of the default settings. A record has at least these, so such grants never wait.
      */
-    public static final QuietTimes LEAST = new QuietTimes(10_000, 5_000, 0, 0);
+    public static final QuietTimes LEAST = new QuietTimes(10_000, 5_000, 0, 0, 0);
 
     public static QuietTimes of(ToLongFunction<Kind> millis) {
         return new QuietTimes(
                 millis.applyAsLong(Kind.LOCKS),
                 millis.applyAsLong(Kind.ELECTIONS),
                 millis.applyAsLong(Kind.ETCD),
-                millis.applyAsLong(Kind.ZOOKEEPER));
+                millis.applyAsLong(Kind.ZOOKEEPER),
+                millis.applyAsLong(Kind.CONSUL));
     }
 
     public static QuietTimes of(Kind kind, long millis) {
@@ -41,6 +43,7 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
             case ELECTIONS -> elections;
             case ETCD -> etcd;
             case ZOOKEEPER -> zookeeper;
+            case CONSUL -> consul;
         };
     }
 
@@ -59,6 +62,7 @@ public record QuietTimes(long locks, long elections, long etcd, long zookeeper) 
         return locks >= other.locks
                 && elections >= other.elections
                 && etcd >= other.etcd
-                && zookeeper >= other.zookeeper;
+                && zookeeper >= other.zookeeper
+                && consul >= other.consul;
     }
 }

@@ -27,7 +27,7 @@ class RecordCallsTest {
             term 0
             leader 0
             lease 20000 30000
-            quiet 1 2 3 4
+            quiet 1 2 3 4 5
             backup a.backup c0 5 6
             whole false
             loss the backup a.backup
@@ -51,7 +51,7 @@ class RecordCallsTest {
         next.state = ClusterRecord.State.FORMING;
         next.leaseMillis = 20_000;
         next.waitMillis = 30_000;
-        next.quiet = new QuietTimes(1, 2, 3, 4);
+        next.quiet = new QuietTimes(1, 2, 3, 4, 5);
         next.backup = new ClusterRecord.Saved("a.backup", 0xc0, 5, 6);
         next.loss = "the backup\na.backup";
         next.voters.add(Address.parse("[::1]:7100"));

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
@@ -29,10 +30,14 @@ final class ConsulCommand extends TxnCommand {
 
     private static List<Op> others(List<Op> ops) {
         return ops.stream()
-                .filter(op -> !(op instanceof Op.Put put && put.key().startsWith(ROOT)))
+                .filter(op -> !(op instanceof Op.Put put && isOfPort(put.key())))
                 .filter(op -> !(op instanceof Op.Delete delete
-                        && delete.range().from().startsWith(ROOT)))
+                        && isOfPort(delete.range().from())))
                 .toList();
+    }
+
+    private static boolean isOfPort(Bytes key) {
+        return key.startsWith(ROOT) && SessionKeys.OF_TABLE.stream().noneMatch(key::startsWith);
     }
 
     /** Only nodes and the role root can send it. The port checks the rights of its clients. */

@@ -1,5 +1,7 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.command.NamedKeys;
 import io.murmuration.consensus.lock.AcquireCommand;
@@ -37,7 +39,11 @@ final class KeyUsage {
             new Prefix("/_latch/", Reserve.BARRIERS),
             new Prefix("/_config/", Reserve.CONFIGURATION),
             new Prefix("/_rollouts/", Reserve.CONFIGURATION),
-            new Prefix("/_auth/", Reserve.ADMINISTRATION));
+            new Prefix("/_auth/", Reserve.ADMINISTRATION),
+            new Prefix(SessionKeys.AGENTS, Reserve.SERVICES),
+            new Prefix(SessionKeys.SESSIONS, Reserve.LEASED_KEYS),
+            new Prefix(SessionKeys.CHECKED, Reserve.LEASED_KEYS),
+            new Prefix(Beside.LOCK.prefix(), Reserve.LEASED_KEYS));
 
     /** Recipes that write ordinary keys. */
     private static final List<Prefix> ORDINARY = List.of(

@@ -58,9 +58,11 @@ final class Quiet {
 
     /** Returns the log time at which a kind is granted again; 0 = it is. */
     private long untilNanos(Kind kind) {
-        return kind == Kind.ZOOKEEPER
-                ? store.znodes().closedUntil()
-                : store.locks().closedUntil(queueOf(kind));
+        return switch (kind) {
+            case ZOOKEEPER -> store.znodes().closedUntil();
+            case CONSUL -> store.consul().closedUntil();
+            default -> store.locks().closedUntil(queueOf(kind));
+        };
     }
 
     private static Bytes queueOf(Kind kind) {
@@ -96,10 +98,10 @@ final class Quiet {
     }
 
     private void close(Kind kind, long until, Applied at) {
-        if (kind == Kind.ZOOKEEPER) {
-            store.znodes().close(until);
-        } else {
-            store.locks().close(queueOf(kind), until, at);
+        switch (kind) {
+            case ZOOKEEPER -> store.znodes().close(until);
+            case CONSUL -> store.consul().close(until);
+            default -> store.locks().close(queueOf(kind), until, at);
         }
     }
 
@@ -108,6 +110,7 @@ final class Quiet {
         QuietTimes left = left(at.logNanos());
         store.locks().open(List.of(LOCKS, ELECTIONS, FormerLeases.QUEUE), at);
         store.znodes().open();
+        store.consul().close(0);
         look();
         return left;
     }

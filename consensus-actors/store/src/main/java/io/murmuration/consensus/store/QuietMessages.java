@@ -35,7 +35,7 @@ public final class QuietMessages {
     public static QuietTimes decode(byte[] answer) {
         return StoreFormat.decode(answer, in -> {
             in.i8();
-            return new QuietTimes(in.i8(), in.i8(), in.i8(), in.i8());
+            return new QuietTimes(in.i8(), in.i8(), in.i8(), in.i8(), in.i8());
         });
     }
 
@@ -59,6 +59,7 @@ public final class QuietMessages {
             case ELECTIONS -> "no leader or worker";
             case ETCD -> "no key with a lease";
             case ZOOKEEPER -> "no session of ZooKeeper";
+            case CONSUL -> "no lock at Consul's port";
         };
     }
 
@@ -68,7 +69,7 @@ public final class QuietMessages {
     }
 
     private static void write(QuietTimes times, Output out) {
-        out.i8(times.locks()).i8(times.elections()).i8(times.etcd()).i8(times.zookeeper());
+        out.i8(times.locks()).i8(times.elections()).i8(times.etcd()).i8(times.zookeeper()).i8(times.consul());
     }
 
     /** Ends all quiet times. */

@@ -1,5 +1,7 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.consul.ConsulCodec;
+import io.murmuration.consensus.consul.ConsulStoreCommand;
 import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.LockSpace;
@@ -68,6 +70,7 @@ final class Reliance {
                                 && hasSession(command, SESSION_OF_STEP));
             case ZnodeCodec.COMMAND -> ZnodeCodec.isAttach(command);
             case StoreCodec.TXN, StoreCodec.CONSUL, LockMessages.ACQUIRE, LockMessages.ACQUIRE_IN_TREE -> true;
+            case ConsulCodec.NUMBER -> true;
             default -> false;
         };
     }
@@ -89,6 +92,8 @@ final class Reliance {
             return times(Kind.ETCD, ofStep(step.step(), ttlNanos));
         } else if (command instanceof ZnodeCommand znode) {
             return times(Kind.ZOOKEEPER, millis(znode.attachedSession(), 0, ttlNanos));
+        } else if (command instanceof ConsulStoreCommand consul) {
+            return times(Kind.CONSUL, consul.reliedMillis());
         }
         return QuietTimes.NONE;
     }
@@ -150,6 +155,9 @@ final class Reliance {
     /** Returns the longest time of each kind among the present holders and waiters. */
     QuietTimes ofHolders(LongUnaryOperator ttlNanos) {
         return QuietTimes.of(kind -> {
+            if (kind == Kind.CONSUL) {
+                return store.consul().reliedMillis();
+            }
             int i = kind.ordinal();
             if (!remains(longest[i]) || longest[i].millis() < boundMillis[i]) {
                 longest[i] = boundMillis[i] == 0 ? NOBODY : search(kind, boundMillis[i], ttlNanos);

@@ -1,5 +1,9 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.consul.ConsulCodec;
+import io.murmuration.consensus.consul.ConsulStoreCommand;
+import io.murmuration.consensus.consul.ConsulTable;
+import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
@@ -83,6 +87,7 @@ public final class Store implements StateMachine, History {
     private LockTable locks;
     private QueueTable queues;
     private BucketTable buckets;
+    private ConsulTable consul;
     private ZnodeTable znodes;
     private ZnodeListener znodeListener = ZnodeListener.NONE;
     private AccessControl access;
@@ -155,6 +160,7 @@ public final class Store implements StateMachine, History {
             case MemberNotes.COMMAND -> MemberNotes.readCommand(in, keys);
             case QuietMessages.END -> new QuietMessages.End(in, quiet);
             case ZnodeCodec.COMMAND -> new ZnodeCommand(in, znodes);
+            case ConsulCodec.NUMBER -> new ConsulStoreCommand(in, consul, RightsKeys.ALL);
             default -> throw StoreFormat.unknown("command", number);
         };
     }
@@ -179,6 +185,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.HASH -> KeysHash.read(in, keys, showsTree);
             case MemberNotes.QUERY -> MemberNotes.readQuery(in, keys);
             case QuietMessages.QUERY -> QuietMessages.readQuery(in, quiet);
+            case ConsulCodec.NUMBER -> new ConsulStoreCommand(in, consul, RightsKeys.ALL).asQuery();
             default -> throw StoreFormat.unknown("query", number);
         };
     }
@@ -247,6 +254,7 @@ public final class Store implements StateMachine, History {
         List<Bytes> ofBarriers = new ArrayList<>();
         List<Bytes> ofLatches = new ArrayList<>();
         List<Bytes> ofZnodes = new ArrayList<>();
+        List<Bytes> ofConsul = new ArrayList<>();
         boolean changesRights = false;
         for (Bytes key : bound) {
             Version version = keys.get(key);
@@ -260,6 +268,8 @@ public final class Store implements StateMachine, History {
                 ofLatches.add(key);
             } else if (ZnodeKeys.isOurs(key)) {
                 ofZnodes.add(key);
+            } else if (SessionKeys.endsSession(key)) {
+                ofConsul.add(key);
             } else if (version != null) {
                 keys.delete(version);
             }
@@ -273,6 +283,7 @@ public final class Store implements StateMachine, History {
         new BarrierTable(recipeKeys()).sessionsEnded(ofBarriers);
         new LatchTable(recipeKeys()).sessionsEnded(ofLatches);
         znodes.sessionsEnded(at, ofZnodes);
+        consul.leasesEnded(at.logNanos(), ofConsul);
         return requests;
     }
 
@@ -282,7 +293,8 @@ public final class Store implements StateMachine, History {
     }
 
     private long changeDueNanos() {
-        return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), Math.min(buckets.dueNanos(), znodes.dueNanos()));
+        long ofPorts = Math.min(znodes.dueNanos(), consul.dueNanos());
+        return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), Math.min(buckets.dueNanos(), ofPorts));
     }
 
     @Override
@@ -292,6 +304,7 @@ public final class Store implements StateMachine, History {
             queues.elapsed(at);
             buckets.elapsed(at.logNanos());
             znodes.elapsed(at);
+            consul.elapsed(at.logNanos());
             keys.finish();
         }
         quiet.elapsed(at);
@@ -317,7 +330,8 @@ public final class Store implements StateMachine, History {
                 Quiet.millis(locks.lastClosedUntil(LockSpace.LOCKS, FormerLeases.QUEUE) - logNanos),
                 Quiet.millis(locks.lastClosedUntil(LockSpace.ELECTIONS, FormerLeases.QUEUE) - logNanos),
                 0,
-                0);
+                0,
+                Quiet.millis(consul.lastClosedUntil() - logNanos));
         return reliance.ofHolders(ttlNanos).max(delays).max(quiet.left(logNanos));
     }
 
@@ -368,6 +382,10 @@ public final class Store implements StateMachine, History {
      */
     public Anew beginAnew(Applied at, long[] ended, LongUnaryOperator ttlNanos, RevisionContinuation succession) {
         boolean coversAll = quiet.begin(at, new Reliance(this).ofHolders(ttlNanos), succession);
+        if (consul.endAll(at.logNanos(), !coversAll)) {
+            // A key that was released may have a lease, and then changes again.
+            keys.finish();
+        }
         locks.sessionsEnded(at, unbind(at, ended), coversAll ? session -> 0 : ttlNanos);
         keys.finish();
         if (keys.revision() == 0) {
@@ -409,6 +427,7 @@ public final class Store implements StateMachine, History {
         queues = new QueueTable(recipeKeys());
         queues.restore();
         buckets = new BucketTable(recipeKeys());
+        consul = new ConsulTable(recipeKeys());
         access = new AccessControl(this, new RightsTable(accountKeys(), accessVersion));
         znodes = new ZnodeTable(recipeKeys(), znodeListener);
         quiet = new Quiet(this);
@@ -487,6 +506,10 @@ public final class Store implements StateMachine, History {
 
     LockTable locks() {
         return locks;
+    }
+
+    ConsulTable consul() {
+        return consul;
     }
 
     Quiet quiet() {

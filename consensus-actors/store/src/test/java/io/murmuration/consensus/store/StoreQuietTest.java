@@ -34,7 +34,7 @@ class StoreQuietTest {
     private static final long MILLI = 1_000_000;
     private static final long HOUR = 3_600_000;
     private static final Bytes ME = Bytes.of("me");
-    private static final QuietTimes RECORDED = new QuietTimes(10_000, 5_000, 20_000, 30_000);
+    private static final QuietTimes RECORDED = new QuietTimes(10_000, 5_000, 20_000, 30_000, 0);
 
     private final SessionTable sessions = new SessionTable();
     private Store store = new Store(sessions);
@@ -172,7 +172,7 @@ class StoreQuietTest {
         assertThat(held()).containsExactly("chief");
         pass(1);
         assertThat(held()).containsExactly("chief", "a", "b", "c", "d/e");
-        assertThat(left()).isEqualTo(new QuietTimes(0, 0, 10_000, 20_000));
+        assertThat(left()).isEqualTo(new QuietTimes(0, 0, 10_000, 20_000, 0));
         pass(19_999);
         assertThat(store.znodes().isClosed()).isTrue();
         pass(1);
@@ -219,7 +219,7 @@ class StoreQuietTest {
 
         follow(false, RECORDED);
 
-        assertThat(left()).isEqualTo(new QuietTimes(62_000, 5_000, HOUR, 30_000));
+        assertThat(left()).isEqualTo(new QuietTimes(62_000, 5_000, HOUR, 30_000, 0));
     }
 
     @Test
@@ -240,7 +240,7 @@ class StoreQuietTest {
     void noSnapshotAndNoOtherClaimShortensAQuietTime() {
         follow(false, RECORDED);
         pass(2_000);
-        QuietTimes rest = new QuietTimes(8_000, 3_000, 18_000, 28_000);
+        QuietTimes rest = new QuietTimes(8_000, 3_000, 18_000, 28_000, 0);
 
         restore(store.freeze());
         assertThat(left()).isEqualTo(rest);
@@ -262,7 +262,7 @@ class StoreQuietTest {
 
         follow(false, QuietTimes.NONE);
 
-        assertThat(left()).isEqualTo(new QuietTimes(0, 0, 5_000, 40_000));
+        assertThat(left()).isEqualTo(new QuietTimes(0, 0, 5_000, 40_000, 0));
         assertThat(Stores.keys(store))
                 .filteredOn(key -> key.endsWith("#delay") || key.endsWith("closed"))
                 .containsExactly("/_locks/_etcd-leases#delay", "/_locks/a#delay", "/_zookeeper/closed");
@@ -321,9 +321,9 @@ class StoreQuietTest {
         apply(attach(all[3]));
         acquire(Acquire.exclusive("b", all[4], ME).delayedBy(3_000 * MILLI));
 
-        assertThat(reliance()).isEqualTo(new QuietTimes(9_000, 8_000, 7_000, 6_000));
+        assertThat(reliance()).isEqualTo(new QuietTimes(9_000, 8_000, 7_000, 6_000, 0));
         restore(store.freeze());
-        assertThat(reliance()).isEqualTo(new QuietTimes(9_000, 8_000, 7_000, 6_000));
+        assertThat(reliance()).isEqualTo(new QuietTimes(9_000, 8_000, 7_000, 6_000, 0));
         LongStream.of(all).forEach(this::end);
         assertThat(reliance()).isEqualTo(QuietTimes.of(Kind.LOCKS, 3_000));
         pass(3_000);
@@ -342,7 +342,7 @@ class StoreQuietTest {
 
         end(first);
 
-        assertThat(reliance()).isEqualTo(new QuietTimes(5_000, 0, 5_000, 0));
+        assertThat(reliance()).isEqualTo(new QuietTimes(5_000, 0, 5_000, 0, 0));
         assertThat(ttlsAsked).isLessThan(5);
     }
 }

@@ -177,7 +177,8 @@ final class RaftRoutes {
                 .put("locks_ms", left.locks())
                 .put("elections_ms", left.elections())
                 .put("etcd_ms", left.etcd())
-                .put("zookeeper_ms", left.zookeeper());
+                .put("zookeeper_ms", left.zookeeper())
+                .put("consul_ms", left.consul());
     }
 
     private static ObjectNode described(QuietTimes left) {

@@ -1,5 +1,7 @@
 package io.murmuration.consul.internal.agent;
 
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.ConsulRequest;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
@@ -27,8 +29,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Deletes what nobody needs any more: the flags of keys that were deleted or written in another
- * way, and the registrations and maintenance of nodes that have been gone for three days. Any
+ * Deletes what nobody needs any more: the flags and locks of keys that were deleted or written in
+ * another way, and the registrations and maintenance of nodes that have been gone for three days. Any
  * number of nodes may do that at the same time. For the port's thread.
  */
 public final class Sweep {
@@ -53,7 +55,9 @@ public final class Sweep {
     public CompletionStage<Void> run() {
         Set<String> nodes = new TreeSet<>();
         // The flags first: a full store refuses the note that a node is absent.
-        return flags(ConsulKeys.FLAGS)
+        return flags(Beside.FLAGS.prefix())
+                .thenCompose(swept -> first(1, Beside.LOCK.prefix(), Beside.LOCK.prefix()))
+                .thenCompose(any -> any.isEmpty() ? PortThread.done() : locks(Bytes.EMPTY))
                 .thenCompose(swept -> names(ConsulKeys.REGISTRATIONS, Bytes.EMPTY, nodes))
                 .thenCompose(found -> names(ConsulKeys.RUNNING, Bytes.EMPTY, nodes))
                 .thenCompose(found -> names(ConsulKeys.MAINTENANCE, Bytes.EMPTY, nodes))
@@ -167,7 +171,7 @@ public final class Sweep {
     }
 
     private CompletionStage<Void> flags(Bytes from) {
-        return first(PAGE, ConsulKeys.FLAGS, from)
+        return first(PAGE, Beside.FLAGS.prefix(), from)
                 .thenCompose(page -> page.isEmpty()
                         ? PortThread.done()
                         : each(page, this::flagsOfKey)
@@ -176,14 +180,18 @@ public final class Sweep {
     }
 
     private CompletionStage<?> flagsOfKey(KeyValue flags) {
-        KeyRange key = KeyRange.single(ConsulKeys.after(ConsulKeys.FLAGS, flags.key()));
-        return thread.take(kv.find(new Op.Range(key, 0, 1, true, false, false), ReadMode.LINEARIZABLE))
-                .thenCompose(read -> read.first()
-                                .filter(entry -> entry.modRevision() == flags.modRevision())
-                                .isPresent()
+        KeyRange key = Beside.FLAGS.owners(flags.key());
+        return thread.take(kv.find(new Op.Range(key, 0, 0, true, false, false), ReadMode.LINEARIZABLE))
+                .thenCompose(read -> read.more()
+                                || read.entries().stream().anyMatch(entry -> entry.modRevision() == flags.modRevision())
                         ? PortThread.done()
                         : commit(Txn.onlyIf(
                                 Compare.unchangedSince(flags.key(), flags.modRevision()), delete(flags.key()))));
+    }
+
+    private CompletionStage<Void> locks(Bytes from) {
+        return thread.take(kv.askConsul(new ConsulRequest.Tidy(from)))
+                .thenCompose(result -> result.next().isEmpty() ? PortThread.done() : locks(result.next()));
     }
 
     private static Op delete(Bytes key) {

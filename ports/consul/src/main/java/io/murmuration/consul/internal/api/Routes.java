@@ -1,5 +1,6 @@
 package io.murmuration.consul.internal.api;
 
+import io.murmuration.consul.internal.session.SessionRoutes;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.Refusal;
@@ -20,12 +21,15 @@ import java.util.concurrent.CompletionStage;
 public final class Routes {
 
     private static final String VERSION = "/v1/";
-    private static final String SESSIONS = "use its own locks, or those of etcd's port";
     private static final String MESH = "Connect, Consul's service mesh";
 
     /** By the beginning of a path. */
     private static final Map<String, Refusal> MISSING = Map.ofEntries(
-            Map.entry("session/", Refusal.unsupported("Consul's sessions", SESSIONS)),
+            Map.entry("event/", Refusal.unsupported("Consul's events", "use the topics of Murmuration")),
+            Map.entry("operator/", Refusal.unsupported("Consul's operator API", "use the command murmuration raft")),
+            Map.entry("coordinate/", Refusal.unsupported("network coordinates", "")),
+            Map.entry("snapshot", Refusal.unsupported("Consul's snapshots", "use the command murmuration backup")),
+            Map.entry("agent/metrics", Refusal.unsupported("Consul's metrics", "use /metrics of the HTTP endpoint")),
             Map.entry(
                     "acl/",
                     Refusal.unsupported(
@@ -38,8 +42,6 @@ public final class Routes {
             Map.entry(
                     "query",
                     Refusal.unsupported("prepared queries", "a service fails over with murmuration.services.failover")),
-            Map.entry(
-                    "txn", Refusal.unsupported("Consul's transactions", "use cas, or the transactions of etcd's port")),
             Map.entry("catalog/register", Refusal.unsupported("catalog/register", "use agent/service/register")),
             Map.entry("catalog/deregister", Refusal.unsupported("catalog/deregister", "use agent/service/deregister")));
 
@@ -66,6 +68,18 @@ public final class Routes {
         add("GET", "kv/", call -> kv.get(call.request(), call.sender(), call.rest()));
         add("PUT", "kv/", call -> kv.put(call.request(), call.sender(), call.rest()));
         add("DELETE", "kv/", call -> kv.delete(call.request(), call.sender(), call.rest()));
+        add("PUT", "txn", call -> kv.txn(call.request(), call.sender()));
+    }
+
+    /** Adds the routes below {@code session}. */
+    public Routes with(SessionRoutes sessions) {
+        add("PUT", "session/create", call -> sessions.create(call.request(), call.sender()));
+        add("PUT", "session/destroy/", call -> sessions.destroy(call.request(), call.sender(), call.name("session")));
+        add("PUT", "session/renew/", call -> sessions.renew(call.request(), call.sender(), call.name("session")));
+        add("GET", "session/info/", call -> sessions.info(call.request(), call.sender(), call.name("session")));
+        add("GET", "session/node/", call -> sessions.list(call.request(), call.sender(), call.name("node name")));
+        add("GET", "session/list", call -> sessions.list(call.request(), call.sender(), ""));
+        return this;
     }
 
     void add(String method, String path, Handler handler) {
@@ -112,7 +126,7 @@ public final class Routes {
                 .orElseGet(() -> new Refusal(
                         404,
                         "Invalid URL path: Murmuration has the routes of Consul below "
-                                + "/v1/agent, catalog, health, kv and status"));
+                                + "/v1/agent, catalog, health, kv, session, status and txn"));
     }
 
     private static CompletionStage<Answer> notAllowed(Request request, Set<String> methods) {

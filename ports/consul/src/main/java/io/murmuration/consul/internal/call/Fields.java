@@ -65,6 +65,14 @@ public final class Fields {
         return value(name, JsonNode::isInt, "a whole number").asInt();
     }
 
+    /** Returns an unsigned number of 64 bits. */
+    public long unsigned(String name) {
+        Predicate<JsonNode> fits = json -> json.isIntegralNumber()
+                && json.bigIntegerValue().signum() >= 0
+                && json.bigIntegerValue().bitLength() <= Long.SIZE;
+        return value(name, fits, "an unsigned number of 64 bits").bigIntegerValue().longValue();
+    }
+
     public boolean isTrue(String name) {
         return value(name, JsonNode::isBoolean, "true or false").asBoolean();
     }
@@ -110,6 +118,11 @@ public final class Fields {
             texts.put(key, text.asText(""));
         });
         return texts;
+    }
+
+    /** Returns whether a field is there and not null, even if it is empty. */
+    public boolean isGiven(String name) {
+        return values.containsKey(plain(name));
     }
 
     /** Returns whether one of these fields says something. */

@@ -1,6 +1,8 @@
 package io.murmuration.consul.internal.call;
 
 import io.murmuration.consensus.internal.client.Timing;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +53,22 @@ public final class PortThread implements Executor {
     /** Returns a stage with the same outcome, which is completed on this thread. */
     public <T> CompletionStage<T> take(CompletionStage<T> stage) {
         return stage.whenCompleteAsync((value, failure) -> {}, this);
+    }
+
+    /** Completed on this thread, after it has read what its sockets have now. */
+    public CompletionStage<Void> afterInput() {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        execute(() -> {
+            if (executor instanceof EventExecutor loop) {
+                // Netty takes scheduled tasks only between two looks at the sockets. A look reads
+                // a request, and may leave the end of its connection to the next one.
+                Runnable again = () -> loop.schedule(() -> read.complete(null), 0, TimeUnit.NANOSECONDS);
+                var unused = loop.schedule(again, 0, TimeUnit.NANOSECONDS);
+            } else {
+                read.complete(null);
+            }
+        });
+        return read;
     }
 
     /** Returns whether a stage has succeeded within some time. Fails if it has failed by then. */

@@ -17,9 +17,6 @@ public final class ConsulKeys {
     /** Before the name of a node that has registrations. The value says when it last ran. */
     public static final Bytes RUNNING = Bytes.of("/_consul/running/");
 
-    /** Before a key that has flags. They count while both keys have the same revision. */
-    public static final Bytes FLAGS = Bytes.of("/_consul/flags/");
-
     private ConsulKeys() {}
 
     public static Bytes maintenance(String node) {

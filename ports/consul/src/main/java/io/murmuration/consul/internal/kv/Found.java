@@ -1,5 +1,8 @@
 package io.murmuration.consul.internal.kv;
 
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.ConsulEntry;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consul.internal.call.Body;
@@ -20,8 +23,8 @@ final class Found {
     final Selection selection;
     final List<KeyValue> entries = new ArrayList<>();
 
-    /** The keys that have held flags for the selection, by the key that they are for. */
-    final Map<Bytes, KeyValue> flags = new HashMap<>();
+    /** The keys {@link Beside} the entries, and beside former ones. */
+    final Map<Bytes, KeyValue> beside = new HashMap<>();
 
     /** Of the store; -1 before the first page. */
     long revision = -1;
@@ -32,16 +35,11 @@ final class Found {
         this.selection = selection;
     }
 
-    static Bytes encode(long flags) {
-        return Bytes.of(Long.toUnsignedString(flags));
-    }
-
-    /** Returns the flags of an entry. A write that did not set them has reset them. */
-    long flagsOf(KeyValue entry) {
-        KeyValue kept = flags.get(entry.key());
-        return kept == null || kept.modRevision() != entry.modRevision()
-                ? 0
-                : Long.parseUnsignedLong(kept.value().utf8());
+    ConsulEntry whole(KeyValue entry) {
+        Bytes key = ConsulKeys.after(selection.root(), entry.key());
+        return beside.isEmpty()
+                ? ConsulEntry.of(key, entry, null, null)
+                : ConsulEntry.of(key, entry, beside.get(Beside.FLAGS.of(key)), beside.get(Beside.LOCK.of(key)));
     }
 
     long newest() {
@@ -54,24 +52,26 @@ final class Found {
 
     Body json() {
         if (json == null) {
-            json = Body.array(entries.stream().map(this::json).toList(), false);
+            json = Body.array(entries.stream().map(entry -> Json.write(json(whole(entry)))).toList(), false);
         }
         return json;
     }
 
-    private byte[] json(KeyValue entry) {
-        return Json.write(Json.object()
-                .put("LockIndex", 0)
-                .put("Key", keyOf(entry))
-                .put("Flags", new BigInteger(Long.toUnsignedString(flagsOf(entry))))
+    static ObjectNode json(ConsulEntry entry) {
+        ObjectNode json = Json.object()
+                .put("LockIndex", entry.lockIndex())
+                .put("Key", entry.key().utf8())
+                .put("Flags", new BigInteger(Long.toUnsignedString(entry.flags())))
                 .put(
                         "Value",
                         entry.value().isEmpty()
                                 ? null
                                 : Base64.getEncoder()
-                                        .encodeToString(entry.value().toArray()))
-                .put("CreateIndex", entry.createRevision())
-                .put("ModifyIndex", entry.modRevision()));
+                                        .encodeToString(entry.value().toArray()));
+        if (!entry.session().isEmpty()) {
+            json.put("Session", entry.session());
+        }
+        return json.put("CreateIndex", entry.createIndex()).put("ModifyIndex", entry.modifyIndex());
     }
 
     /** Returns the keys, each up to the first separator behind the prefix. */

@@ -1,5 +1,11 @@
 package io.murmuration.consul.internal.kv;
 
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.ConsulStep;
+import io.murmuration.consensus.consul.ConsulStep.Verb;
+import io.murmuration.consensus.consul.ConsulResult.Cause;
+import java.util.stream.Stream;
+import java.util.function.Function;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
@@ -15,7 +21,6 @@ import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
-import io.murmuration.consul.internal.catalog.ConsulKeys;
 import io.murmuration.consul.internal.catalog.Datacenters;
 import io.murmuration.consul.internal.rights.Sender;
 import io.murmuration.services.catalog.SiteKeys;
@@ -33,6 +38,7 @@ public final class KvRoutes {
     private final Datacenters datacenters;
     private final Reads reads;
     private final Queries queries;
+    private final Transactions transactions;
 
     /** @param readBytes the most heap that the keys of one answer take */
     public KvRoutes(Kv kv, PortThread thread, Datacenters datacenters, long readBytes) {
@@ -41,6 +47,7 @@ public final class KvRoutes {
         this.datacenters = datacenters;
         reads = new Reads(kv, thread, readBytes);
         queries = new Queries(kv, thread, reads);
+        transactions = new Transactions(kv, thread, datacenters);
     }
 
     /** Returns how many queries wait. */
@@ -77,36 +84,73 @@ public final class KvRoutes {
     }
 
     public CompletionStage<Answer> put(Request request, Sender sender, Bytes key) {
-        if (request.has("acquire") || request.has("release")) {
-            throw Refusal.unsupported("Consul's sessions", "use its own locks, or those of etcd's port");
-        }
+        Refusal.require(
+                Stream.of("cas", "acquire", "release").filter(request::has).count() <= 1,
+                "Conflicting flags: only one of cas, acquire and release is allowed");
         Selection selection = written(key, false);
-        Refusal.require(key.utf8().chars().noneMatch(Character::isISOControl), "the key has a control character");
+        Transactions.checkSettable(key);
         long flags = request.number("flags");
+        if (request.has("acquire") || request.has("release")) {
+            return admitted(request, sender, selection).thenCompose(allowed -> lock(request, sender, key, flags));
+        }
         List<Compare> guards = guardsOf(request, key);
         return admitted(request, sender, selection)
-                .thenCompose(allowed -> reads.read(selection, false))
+                .thenCompose(allowed -> reads.read(selection, Reads.Detail.VALUE_AND_FLAGS))
                 .thenCompose(found -> {
                     KeyValue known = found.entries.isEmpty() ? null : found.entries.get(0);
                     if (known != null
                             && known.value().equals(request.body())
-                            && found.flagsOf(known) == flags
+                            && found.whole(known).flags() == flags
                             && known.session() == 0) {
                         // As in Consul, an unchanged value keeps its index, and no query wakes.
                         return CompletableFuture.completedStage(
                                 guards.isEmpty() || request.number("cas") == known.modRevision() ? TRUE : FALSE);
                     }
                     Op put = Op.put(key, request.body());
-                    Bytes kept = ConsulKeys.FLAGS.concat(key);
+                    Bytes kept = Beside.FLAGS.of(key);
                     Op ofFlags = flags == 0
                             ? new Op.Delete(KeyRange.single(kept), false)
-                            : Op.put(kept, Found.encode(flags));
+                            : Op.put(kept, Beside.encodeFlags(flags));
                     return done(
-                            flags == 0 && found.flags.isEmpty()
+                            flags == 0 && found.beside.isEmpty()
                                     ? kv.commit(new Txn(guards, List.of(put), List.of()))
                                     : kv.commitConsul(new Txn(guards, List.of(put, ofFlags), List.of())),
                             () -> sender.did("put", Area.describe(KeyRange.single(key))));
                 });
+    }
+
+    private CompletionStage<Answer> lock(Request request, Sender sender, Bytes key, long flags) {
+        boolean acquires = request.has("acquire");
+        String session = Transactions.sessionId(request.text(acquires ? "acquire" : "release"));
+        if (session.isEmpty()) {
+            throw new Refusal(500, "missing session");
+        }
+        List<ConsulStep> step = List.of(
+                new ConsulStep(acquires ? Verb.LOCK : Verb.UNLOCK, key, List.of(), request.body(), flags, 0, session));
+        return transactions.run(step, request, sender).thenApply(result -> {
+            if (result.failures().isEmpty()) {
+                return TRUE;
+            } else if (result.failures().get(0).cause() == Cause.NO_SESSION) {
+                throw new Refusal(500, Transactions.explain(step.get(0), result.failures().get(0)));
+            }
+            return FALSE;
+        });
+    }
+
+    /** Answers {@code /v1/txn}. */
+    public CompletionStage<Answer> txn(Request request, Sender sender) {
+        return transactions.answer(request, sender);
+    }
+
+    /**
+     * Answers a query that may wait for keys of the toolkit.
+     *
+     * @param root before the key
+     */
+    public CompletionStage<Answer> query(
+            Request request, Bytes root, Bytes key, Function<List<KeyValue>, Answer> answer) {
+        return queries.query(new Selection(root, key, key.isEmpty()), request)
+                .thenApply(result -> answer.apply(result.found().entries).at(result.index()));
     }
 
     /** Flags of deleted keys count no more, and are swept up later. */

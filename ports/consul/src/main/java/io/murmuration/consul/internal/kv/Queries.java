@@ -45,7 +45,7 @@ final class Queries {
     }
 
     CompletionStage<Result> query(Selection selection, Request request) {
-        boolean keysOnly = request.has("keys");
+        Reads.Detail detail = request.has("keys") ? Reads.Detail.KEY : Reads.Detail.LOCK;
         long known = request.index();
         if (selection.isHidden()) {
             Result nothing = new Result(new Found(selection), 1);
@@ -53,7 +53,7 @@ final class Queries {
                     ? CompletableFuture.completedStage(nothing)
                     : change(selection, 0, request, known > 1).thenApply(never -> nothing);
         }
-        return reads.read(selection, keysOnly).thenCompose(found -> {
+        return reads.read(selection, detail).thenCompose(found -> {
             if (found.revision == 0) {
                 // No index is 0, so that of an empty store would be that of its first change.
                 return thread.take(kv.begin()).thenCompose(first -> query(selection, request));
@@ -61,7 +61,7 @@ final class Queries {
             long index = indexOf(found, 0);
             if (known < index && known != 0 && known == found.newest()) {
                 return afterNewest(found, request)
-                        .thenCompose(changed -> reads.read(selection, keysOnly))
+                        .thenCompose(changed -> reads.read(selection, detail))
                         .thenApply(now -> new Result(now, indexOf(now, 0)));
             } else if (known < index) {
                 return CompletableFuture.completedStage(new Result(found, index));
@@ -71,7 +71,7 @@ final class Queries {
             boolean isForeign = known > Math.max(1, found.revision);
             long since = known == index || isForeign ? found.revision : known;
             return change(selection, since, request, isForeign)
-                    .thenCompose(changed -> reads.read(selection, keysOnly)
+                    .thenCompose(changed -> reads.read(selection, detail)
                             .thenApply(now -> new Result(
                                     now,
                                     indexOf(

@@ -1,5 +1,6 @@
 package io.murmuration.consul.internal.kv;
 
+import io.murmuration.consensus.consul.Beside;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
@@ -8,11 +9,9 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
-import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
-import io.murmuration.consul.internal.catalog.ConsulKeys;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,14 @@ final class Reads {
     /** The heap of an entry beyond its key and value. */
     private static final int ENTRY_BYTES = 200;
 
-    private record Query(Selection selection, boolean keysOnly) {
+    /** How much of a key is read. Each includes those before it. */
+    enum Detail {
+        KEY,
+        VALUE_AND_FLAGS,
+        LOCK
+    }
+
+    private record Query(Selection selection, Detail detail) {
         int weight() {
             return selection.isPrefix() ? PREFIX : 1;
         }
@@ -54,9 +60,9 @@ final class Reads {
         this.mostBytes = mostBytes;
     }
 
-    CompletionStage<Found> read(Selection selection, boolean keysOnly) {
+    CompletionStage<Found> read(Selection selection, Detail detail) {
         CompletableFuture<Found> found =
-                waiting.computeIfAbsent(new Query(selection, keysOnly), first -> new CompletableFuture<>());
+                waiting.computeIfAbsent(new Query(selection, detail), first -> new CompletableFuture<>());
         proceed();
         return found;
     }
@@ -107,31 +113,37 @@ final class Reads {
                 read = read.thenCompose(before -> pages(range, found.entries::add));
             }
             return read.thenCompose(before -> {
-                        if (query.keysOnly
+                        if (query.detail == Detail.KEY
                                 || found.entries.isEmpty()
                                 || !selection.root().isEmpty()) {
                             return PortThread.done();
                         }
-                        Bytes flags = ConsulKeys.FLAGS.concat(selection.key());
-                        return flags.size() > Limits.KEY_BYTES
-                                ? PortThread.done()
-                                : pages(
-                                        selection.isPrefix() ? KeyRange.prefix(flags) : KeyRange.single(flags),
-                                        entry -> found.flags.put(
-                                                ConsulKeys.after(ConsulKeys.FLAGS, entry.key()), entry));
+                        return query.detail == Detail.LOCK
+                                ? beside(Beside.FLAGS).thenCombine(beside(Beside.LOCK), (flags, locks) -> flags)
+                                : beside(Beside.FLAGS);
                     })
                     .thenApply(done -> found);
         }
 
+        private CompletionStage<Void> beside(Beside kind) {
+            Bytes key = query.selection.key();
+            return pages(
+                    query.selection.isPrefix() ? kind.below(key) : KeyRange.single(kind.of(key)),
+                    entry -> found.beside.put(entry.key(), entry));
+        }
+
         private CompletionStage<Void> pages(KeyRange range, Consumer<KeyValue> take) {
             boolean isFirst = found.revision < 0;
-            Op.Range search = new Op.Range(range, isFirst ? 0 : found.revision, 0, query.keysOnly, false, false);
+            Op.Range search = new Op.Range(range, isFirst ? 0 : found.revision, 0, query.detail == Detail.KEY, false, false);
             return kv.find(search, isFirst ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(found.revision))
                     .thenCompose(page -> {
                         found.revision = isFirst ? page.revision() : found.revision;
-                        for (KeyValue entry : page.entries()) {
-                            bytes += entry.key().size() + entry.value().size() + ENTRY_BYTES;
-                            take.accept(entry);
+                        // The answers for flags and locks may come on different threads.
+                        synchronized (this) {
+                            for (KeyValue entry : page.entries()) {
+                                bytes += entry.key().size() + entry.value().size() + ENTRY_BYTES;
+                                take.accept(entry);
+                            }
                         }
                         if (bytes > mostBytes) {
                             throw new Refusal(

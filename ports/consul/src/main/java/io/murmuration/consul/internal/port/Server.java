@@ -1,6 +1,8 @@
 package io.murmuration.consul.internal.port;
 
 import akka.actor.typed.ActorSystem;
+import io.murmuration.consul.internal.session.SessionRoutes;
+import io.murmuration.consul.internal.session.NodeSessions;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -68,6 +70,7 @@ final class Server {
     private final Senders senders;
     private final StatusRoutes status;
     private final KvRoutes kvRoutes;
+    private final NodeSessions sessions;
     private final Routes routes;
     private final boolean isTransient;
     private IntSupplier connections = () -> 0;
@@ -108,12 +111,13 @@ final class Server {
         senders = new Senders(coordination, thread, keys);
         status = new StatusRoutes(coordination, thread, datacenters);
         kvRoutes = new KvRoutes(kv, thread, datacenters, settings.memoryBytes() / 4);
+        sessions = new NodeSessions(coordination, thread, agent, view);
         routes = new Routes(
                 senders,
                 status,
                 new CatalogRoutes(datacenters),
                 new AgentRoutes(agent, maintenances, view, members, this::restored),
-                kvRoutes);
+                kvRoutes).with(new SessionRoutes(coordination, thread, sessions, kvRoutes, datacenters));
     }
 
     /** @param open returns how many connections the port has */
@@ -123,6 +127,7 @@ final class Server {
         thread.after(PAUSE, this::begin);
         members.whenJoined(() -> thread.execute(() -> {
             begin();
+            sessions.start();
             waitsFor = "the store has not answered yet";
             restore();
         }));
@@ -131,7 +136,10 @@ final class Server {
     private void begin() {
         if (!hasBegun && !isClosed) {
             hasBegun = true;
-            view.start(maintenances::viewChanged);
+            view.start(() -> {
+                maintenances.viewChanged();
+                sessions.look();
+            });
             datacenters.start();
             status.start();
         }
@@ -150,6 +158,7 @@ final class Server {
                         waitsFor = "";
                         List.copyOf(early).forEach(Runnable::run);
                         maintenances.viewChanged();
+                        sessions.restored();
                         thread.after(FIRST_SWEEP, this::sweep);
                     } else {
                         waitsFor = String.valueOf(GroupClient.causeOf(failure).getMessage());
@@ -215,6 +224,7 @@ final class Server {
     void close() {
         isClosed = true;
         ConsulFigures.notOpen("the node stops").report(system);
+        sessions.close();
         agent.close();
         status.close();
         view.close();

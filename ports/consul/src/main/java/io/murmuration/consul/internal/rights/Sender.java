@@ -43,6 +43,11 @@ public final class Sender {
         return user == null;
     }
 
+    /** Returns the name of the user; empty if there is nothing to check. */
+    public String name() {
+        return user == null ? "" : user.caller().orElseThrow().name();
+    }
+
     public CompletionStage<Void> hasRole() {
         return mayRead(WITH_ANY_ROLE);
     }

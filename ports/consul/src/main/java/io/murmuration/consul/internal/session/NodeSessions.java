@@ -1,0 +1,287 @@
+package io.murmuration.consul.internal.session;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.Leases;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.consul.ConsulRequest;
+import io.murmuration.consensus.consul.SessionKeys;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consul.internal.agent.Agent;
+import io.murmuration.consul.internal.call.Json;
+import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.catalog.CatalogView;
+import io.murmuration.consul.internal.catalog.CheckResult;
+import io.murmuration.consul.internal.catalog.InstanceEntry;
+import io.murmuration.consul.internal.catalog.RangeCopy;
+import io.murmuration.services.api.Health;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node does for the sessions that have checks at it. It renews the lease with which they
+ * end, and ends those whose checks have failed. For the port's thread.
+ *
+ * <p>A node is dead for its sessions when the leader has not heard of it for {@link #TTL}. Gossip
+ * is not asked, as a node that is cut off takes all others for dead. The next process of a node
+ * takes the lease over, so a quick restart ends no session.
+ */
+public final class NodeSessions {
+
+    static final Duration TTL = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSessions.class);
+    private static final Duration RENEWAL = Duration.ofSeconds(2);
+
+    /** A request waits so long for the lease and the checks of this node. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private final Kv kv;
+    private final Leases leases;
+    private final PortThread thread;
+    private final Agent agent;
+    private final CatalogView view;
+    private final CompletableFuture<Void> restored = new CompletableFuture<>();
+
+    /** The checks of services, by session. */
+    private final Map<String, List<String>> checks = new HashMap<>();
+
+    /** Why each session has to end, until the store has ended it. */
+    private final Map<String, String> failed = new LinkedHashMap<>();
+
+    private @Nullable RangeCopy copy;
+    private @Nullable CompletionStage<Void> joining;
+    private long lease;
+    private boolean isBound;
+    private boolean isEnding;
+    private boolean isClosed;
+
+    public NodeSessions(Coordination coordination, PortThread thread, Agent agent, CatalogView view) {
+        kv = coordination.kv();
+        leases = coordination.leases();
+        this.thread = thread;
+        this.agent = agent;
+        this.view = view;
+    }
+
+    /** Call it when this node is a member. */
+    public void start() {
+        copy = new RangeCopy(kv, SessionKeys.checked(agent.node(), ""), thread, this::changed);
+        copy.start();
+        renew();
+    }
+
+    /** Call it when this node has its registrations back. Before that, no check is missing. */
+    public void restored() {
+        restored.complete(null);
+        look();
+    }
+
+    private void renew() {
+        if (isClosed) {
+            return;
+        }
+        // A request that waits for a leader that is gone must not hold the next one back.
+        thread.after(RENEWAL, this::renew);
+        long renewed = lease;
+        if (renewed != 0) {
+            thread.take(leases.within(RENEWAL.multipliedBy(2)).keepAlive(renewed))
+                    .whenComplete((done, failure) -> {
+                        if (renewed == lease && failure != null && isGone(failure)) {
+                            LOG.warn("Consul's sessions of this node have ended: the leader has not heard of it");
+                            lease = 0;
+                            isBound = false;
+                            joined();
+                        }
+                    });
+        }
+        joined();
+        look();
+    }
+
+    static boolean isGone(Throwable failure) {
+        return GroupClient.causeOf(failure) instanceof CoordinationException refused
+                && refused.reason() == Reason.UNKNOWN_SESSION;
+    }
+
+    /** Completed when the key of this node is bound to its lease. */
+    private CompletionStage<Void> joined() {
+        CompletionStage<Void> running = joining;
+        if (isBound || running != null) {
+            return running == null ? PortThread.done() : running;
+        }
+        Bytes key = SessionKeys.agent(agent.node());
+        CompletionStage<Void> bound = thread.take(kv.find(Op.Range.of(key), ReadMode.LINEARIZABLE))
+                .thenCompose(read -> {
+                    long former = read.first().map(KeyValue::session).orElse(0L);
+                    if (former != 0) {
+                        lease = former;
+                        return thread.take(leases.keepAlive(former));
+                    }
+                    return (lease == 0 ? thread.take(leases.grant(TTL)) : CompletableFuture.completedStage(lease))
+                            .thenCompose(granted -> {
+                                lease = granted;
+                                return kv.commitConsul(Txn.of(new Op.Put(key, Bytes.EMPTY, granted, false)));
+                            })
+                            .thenAccept(result -> {});
+                });
+        CompletionStage<Void> noted = thread.take(bound).whenComplete((done, failure) -> {
+            joining = null;
+            isBound = failure == null;
+        });
+        joining = noted;
+        return noted;
+    }
+
+    /** Returns the name of the node that a client means; for none, that of this one. */
+    String nodeNamed(String name) {
+        return name.isEmpty() || name.equalsIgnoreCase(agent.node()) ? agent.node() : view.nodeNamed(name);
+    }
+
+    /** Fails as Consul does, unless a session may have these checks at this node. */
+    CompletionStage<Void> admit(SessionRequest session) {
+        return thread.within(PATIENCE, restored).thenCompose(inTime -> {
+            if (!inTime) {
+                throw new Refusal(500, "No cluster leader: this node has not restored its registrations yet");
+            }
+            String node = nodeNamed(session.node());
+            boolean isOwn = node.equals(agent.node());
+            CompletionStage<Void> known =
+                    isOwn ? joined() : session.serviceChecks().isEmpty() ? PortThread.done() : view.caughtUp("");
+            return known.thenRun(() -> {
+                if (!isOwn && !view.nodes().containsKey(node)) {
+                    throw new Refusal(500, "Missing node registration");
+                }
+                List<String> wanted = session.serviceChecks();
+                String why = wanted.isEmpty() ? "" : whyFailed(wanted, healthAt(node));
+                if (!why.isEmpty()) {
+                    throw new Refusal(500, why);
+                }
+            });
+        });
+    }
+
+    /** Completed when this node knows a new session, and so sees each later failure of a check. */
+    CompletionStage<Void> knows(String node, String id) {
+        return copy == null || !node.equals(agent.node())
+                ? PortThread.done()
+                : copy.caughtUp(KeyRange.single(SessionKeys.checked(node, id)));
+    }
+
+    /** This node knows its own instances better than the catalogue, which loses them in an outage. */
+    private Map<String, Health> healthAt(String node) {
+        List<InstanceEntry> entries = new ArrayList<>(view.ofNode(node));
+        if (node.equals(agent.node())) {
+            entries.removeIf(InstanceEntry::isFromPort);
+            entries.addAll(agent.entries());
+        }
+        Map<String, Health> health = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (InstanceEntry entry : entries) {
+            for (CheckResult check : entry.checks()) {
+                health.put(check.id(), check.health());
+            }
+        }
+        return health;
+    }
+
+    private static String whyFailed(List<String> ids, Map<String, Health> health) {
+        for (String id : ids) {
+            if (!health.containsKey(id)) {
+                return "Missing check '" + id + "' registration";
+            } else if (health.get(id) == Health.CRITICAL) {
+                return "Check '" + id + "' is in critical state";
+            }
+        }
+        return "";
+    }
+
+    static Bytes encode(List<String> checks) {
+        return checks.isEmpty() ? Bytes.EMPTY : Bytes.wrap(Json.write(Json.of(checks)));
+    }
+
+    private void changed(Collection<Bytes> keys, long revision) {
+        boolean isAnyNew = false;
+        for (Bytes key : keys) {
+            KeyValue entry = copy == null ? null : copy.get(key);
+            if (entry == null || entry.value().isEmpty()) {
+                checks.remove(SessionKeys.idOf(key));
+                failed.remove(SessionKeys.idOf(key));
+            } else {
+                List<String> ids = new ArrayList<>();
+                for (JsonNode id : Json.read(entry.value().toArray())) {
+                    ids.add(id.asText());
+                }
+                checks.put(SessionKeys.idOf(key), ids);
+                isAnyNew = true;
+            }
+        }
+        if (isAnyNew) {
+            look();
+        }
+    }
+
+    /** Ends the sessions that have a check that is critical or gone. */
+    public void look() {
+        if (restored.isDone() && !isClosed && !checks.isEmpty()) {
+            Map<String, Health> health = healthAt(agent.node());
+            checks.entrySet().removeIf(session -> {
+                String why = whyFailed(session.getValue(), health);
+                return !why.isEmpty() && failed.put(session.getKey(), why) == null;
+            });
+        }
+        endFailed();
+    }
+
+    private void endFailed() {
+        if (isEnding || isClosed || failed.isEmpty()) {
+            return;
+        }
+        isEnding = true;
+        Map<String, String> some = new LinkedHashMap<>();
+        failed.entrySet().stream().limit(128).forEach(each -> some.put(each.getKey(), each.getValue()));
+        CompletionStage<?> all = PortThread.done();
+        for (String id : some.keySet()) {
+            all = all.thenCombine(kv.askConsul(new ConsulRequest.End(id)), (before, ended) -> ended);
+        }
+        thread.take(all).whenComplete((done, failure) -> {
+            isEnding = false;
+            if (failure == null) {
+                some.forEach((id, why) -> LOG.info("session of Consul's port ended: id={} cause={}", id, why));
+                failed.keySet().removeAll(some.keySet());
+                endFailed();
+            } else if (!isClosed) {
+                LOG.warn(
+                        "sessions of Consul's port not ended yet, though their checks have failed: {}",
+                        GroupClient.causeOf(failure).getMessage());
+            }
+        });
+    }
+
+    /** Leaves the lease to the next process of this node. */
+    public void close() {
+        isClosed = true;
+        if (copy != null) {
+            copy.close();
+        }
+    }
+}
