@@ -124,6 +124,19 @@ class ConsulPortTest {
     }
 
     @Test
+    void aReleaseWhoseClientHasLeftFreesNothing() throws IOException {
+        start("");
+        String session = join(send("PUT", "session/create", "")).body().split("\"", -1)[3];
+        assertThat(join(send("PUT", "kv/lock?acquire=" + session, "")).body()).isEqualTo("true");
+
+        // The request before it keeps the release waiting until the connection has ended.
+        assertThat(exchange("GET /v1/kv/other?index=999999&wait=1m HTTP/1.1\r\n\r\n"
+                        + "PUT /v1/kv/lock?release=" + session + " HTTP/1.1\r\n\r\n"))
+                .doesNotContain("\r\n\r\ntrue");
+        assertThat(join(send("GET", "kv/lock", "")).body()).contains(session);
+    }
+
+    @Test
     void aQueryEndsWithItsClientAndIsAnsweredWhenTheNodeStops() throws IOException {
         start("");
         String path = "catalog/services?index="
@@ -234,6 +247,22 @@ class ConsulPortTest {
         assertThat(status("PUT", "agent/service/register", "{'Name':'web','ID':'mail'}"))
                 .isEqualTo(403);
         assertThat(status("DELETE", "kv/?recurse", "")).isEqualTo(403);
+
+        // Ann sees who holds a lock, but may end only her own sessions.
+        String own = join(send("PUT", "session/create", "")).body().split("\"", -1)[3];
+        token = "";
+        String foreign = join(send("PUT", "session/create", "")).body().split("\"", -1)[3];
+        token = ann.text();
+        assertThat(List.of("kv/web/lock?acquire=" + own, "session/renew/" + own, "session/destroy/" + own))
+                .allSatisfy(path -> assertThat(status("PUT", path, "")).as(path).isEqualTo(200));
+        assertThat(List.of("kv/other?acquire=" + foreign, "session/renew/" + foreign, "session/destroy/" + foreign))
+                .allSatisfy(path -> assertThat(status("PUT", path, "")).as(path).isEqualTo(403));
+        String steps = "[{'KV':{'Verb':'set','Key':'web/b'}},{'KV':{'Verb':'%s','Key':'%s'}}]";
+        assertThat(status("PUT", "txn", steps.formatted("get-tree", "web/"))).isEqualTo(200);
+        assertThat(List.of("get-or-empty", "get-tree", "check-not-exists", "set", "delete", "delete-tree"))
+                .allSatisfy(verb -> assertThat(status("PUT", "txn", steps.formatted(verb, "we")))
+                        .as(verb)
+                        .isEqualTo(403));
 
         join(users.revokeToken(ann.id()));
         assertThat(status("GET", "health/service/web", "")).isEqualTo(403);

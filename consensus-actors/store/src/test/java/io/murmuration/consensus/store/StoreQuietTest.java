@@ -247,7 +247,7 @@ class StoreQuietTest {
         apply(attach(lease(4_000)));
         follow(true, QuietTimes.NONE);
         assertThat(left()).isEqualTo(rest);
-        follow(false, QuietTimes.of(kind -> 1_000));
+        follow(false, new QuietTimes(1_000, 1_000, 1_000, 1_000, 0));
 
         assertThat(List.of(left(), reliance())).containsOnly(rest);
         askForEveryKind();

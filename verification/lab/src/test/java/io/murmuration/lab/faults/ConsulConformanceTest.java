@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.lab.faults.CaseRun.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("consul")
 class ConsulConformanceTest {
 
-    private static final List<String> CASES = List.of("http", "cli", "prometheus", "traefik", "spring", "python");
+    private static final List<String> CASES = List.of(
+            "http", "cli", "prometheus", "traefik", "spring", "python", "sessions", "lock", "terraform", "vault", "patroni");
+
+    /** These have the leader killed while they hold a lock. */
+    private static final List<String> KILLING = List.of("lock", "terraform", "vault", "patroni");
+
     private static final String ONE = "one";
     private static final String THREE = "three";
     private static final int PACKAGE_MISSING = 2;
@@ -51,10 +57,17 @@ class ConsulConformanceTest {
         try (ConsulNodes nodes = new ConsulNodes(count, folder)) {
             nodes.start();
             // A follower, if there is one: it learns of a write later than the leader.
-            String endpoint = nodes.endpoints().get((nodes.leader() + 1) % count);
+            int leader = nodes.leader();
+            List<String> command = new ArrayList<>(
+                    List.of(script.toString(), name, nodes.endpoints().get((leader + 1) % count)));
+            boolean kills = count > 1 && KILLING.contains(name);
+            if (kills) {
+                command.addAll(List.of("--second", nodes.endpoints().get((leader + 2) % count)));
+                command.addAll(List.of("--kill", "kill -9 " + nodes.pid(leader)));
+            }
 
             Ended ended;
-            try (CaseRun run = new CaseRun(new ProcessBuilder(script.toString(), name, endpoint), folder)) {
+            try (CaseRun run = new CaseRun(new ProcessBuilder(command), folder)) {
                 ended = run.awaitEnd();
             }
 
@@ -62,7 +75,7 @@ class ConsulConformanceTest {
             assertThat(ended.code())
                     .as("logs of the nodes in %s\n%s", folder, ended.printed())
                     .isZero();
-            assertThat(nodes.alive()).as("nodes that run").isEqualTo(count);
+            assertThat(nodes.alive()).as("nodes that run").isEqualTo(kills ? count - 1 : count);
             assertThat(nodes.errors()).isEmpty();
             reporter.publishEntry("last line", ended.lastLine());
         }

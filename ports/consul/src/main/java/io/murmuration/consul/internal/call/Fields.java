@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,12 +27,16 @@ public final class Fields {
     /** The fields that have not been read yet, with their names as the client wrote them. */
     private final Map<String, String> unread = new LinkedHashMap<>();
 
+    private final Set<String> nulls = new HashSet<>();
+
     public Fields(JsonNode object) {
         Refusal.require(object.isObject(), "Request decode failed: a JSON object is expected");
         object.fieldNames().forEachRemaining(name -> {
             if (!object.get(name).isNull()) {
                 values.put(plain(name), object.get(name));
                 unread.put(plain(name), name);
+            } else {
+                nulls.add(plain(name));
             }
         });
     }
@@ -123,6 +129,11 @@ public final class Fields {
     /** Returns whether a field is there and not null, even if it is empty. */
     public boolean isGiven(String name) {
         return values.containsKey(plain(name));
+    }
+
+    /** Returns whether a field is there, even if it is null. */
+    public boolean isNamed(String name) {
+        return isGiven(name) || nulls.contains(plain(name));
     }
 
     /** Returns whether one of these fields says something. */

@@ -54,7 +54,7 @@ record SessionRequest(String node, Duration ttl, Duration delay, boolean deletes
         delay = delay.isNegative() ? Duration.ZERO : delay;
         delay = delay.toNanos() < SECONDS_BELOW ? Duration.ofSeconds(delay.toNanos()) : delay;
         List<String> plain = fields.texts("Checks");
-        boolean hasDefault = !fields.isGiven("NodeChecks") && !(fields.isGiven("Checks") && plain.isEmpty());
+        boolean hasDefault = !fields.isNamed("NodeChecks") && !(fields.isNamed("Checks") && plain.isEmpty());
         List<String> ofNode = hasDefault ? List.of(OF_NODE) : fields.texts("NodeChecks");
         List<String> ofServices = new ArrayList<>();
         fields.array("ServiceChecks").forEach(check -> ofServices.add(new Fields(check).text("ID")));

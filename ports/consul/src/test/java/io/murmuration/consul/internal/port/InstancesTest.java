@@ -284,7 +284,7 @@ class InstancesTest {
                         "{'Name':'a','Kind':'connect-proxy'}"))
                 .map(status)
                 .containsOnly(501);
-        assertThat(List.of("session/list", "acl/tokens", "query", "health/connect/a", "catalog/services?filter=a"))
+        assertThat(List.of("event/list", "acl/tokens", "query", "health/connect/a", "catalog/services?filter=a"))
                 .map(one::get)
                 .allMatch(reply -> reply.status() == 501 && reply.text().startsWith("Murmuration does not support"));
         assertThat(List.of(
