@@ -37,13 +37,15 @@ def waits(name):
 with step("the first gets the lock, and the second waits", needed=True):
     first = lock("a", kit.endpoint, "job")
     becomes("the diary", noted, ["+a"], 20)
-    lock("b", kit.second, "job")
+    second = lock("b", kit.second, "job")
     waits("b")
     expect("the diary", noted(), ["+a"])
 if kit.kill:
     with step("the leader is killed, and the first keeps the lock", needed=True):
         kit.kill_leader()
         time.sleep(15)
+        if second.poll() is not None:  # Consul fails a waiting query when its leader goes, and the command ends.
+            lock("b", kit.second, "job")
         expect("the diary", noted(), ["+a"])
 with step("the second runs when the first has ended", needed=True):
     end("a")
