@@ -70,7 +70,8 @@ public final class DurableTopic {
      * A named subscriber.
      *
      * @param position the stored one
-     * @param lag how many messages it has not handled
+     * @param lag how many messages it has not handled. If subscriptions of the name fail, this and
+     *     the next two are of the one with the oldest message
      * @param failures how often its listener has failed for the next one, from the second time on;
      *     1 if it has not returned for 30 s
      * @param problem why it does not go on; empty if nothing is known

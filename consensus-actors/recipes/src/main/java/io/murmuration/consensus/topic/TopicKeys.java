@@ -15,6 +15,8 @@ import io.murmuration.consensus.api.Reason;
  *       newest of these is never deleted
  *   <li>{@code p/SUBSCRIBER}: the position of a subscriber
  *   <li>{@code problem/SUBSCRIBER}: a {@link Problem}, while its listener fails
+ *   <li>{@code problem/SUBSCRIBER#POSITION}: the same, for a message before the stored position
+ *   <li>{@code removed}: the revision that published the first message, once that is deleted
  *   <li>{@code retention}: messages and bytes, with a space between them
  * </ul>
  */
@@ -47,6 +49,11 @@ public record TopicKeys(String topic) {
 
     public Bytes retention() {
         return key("retention");
+    }
+
+    /** Returns the key that tells this topic from a former one that a recovery has lost. */
+    public Bytes removed() {
+        return key("removed");
     }
 
     public KeyRange subscribers() {
@@ -82,6 +89,11 @@ public record TopicKeys(String topic) {
     /** Returns the key of the {@link Problem} of a subscriber whose name is allowed. */
     public Bytes problem(String subscriber) {
         return key("problem/" + subscriber);
+    }
+
+    /** Returns the prefix of the problems of subscriptions that others of the name have passed. */
+    public Bytes passedProblems(String subscriber) {
+        return key("problem/" + subscriber + "#");
     }
 
     /** Says whether restores alone explain that one position follows another. */

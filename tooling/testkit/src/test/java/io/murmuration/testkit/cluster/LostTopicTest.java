@@ -47,6 +47,10 @@ class LostTopicTest {
 
     /** The subscribers reach the new cluster only after these messages. */
     private void recoverAndPublish(String... texts) {
+        recoverAnd(() -> publish(behind, texts));
+    }
+
+    private void recoverAnd(Runnable meanwhile) {
         cluster.time().advance(Duration.ofSeconds(1));
         cluster.faults().crash(cluster.node(2));
         cluster.faults().isolate(app);
@@ -55,7 +59,7 @@ class LostTopicTest {
         cluster.await(behind.coordination().recovery().recover());
         assertThat(cluster.await(behind.coordination().topic("orders").status()).last())
                 .isZero();
-        publish(behind, texts);
+        meanwhile.run();
         cluster.faults().heal();
         cluster.time().advance(Duration.ofSeconds(40));
         cluster.await(app.coordination().recovery().recover());
@@ -108,5 +112,23 @@ class LostTopicTest {
                 == 2);
 
         assertThat(handled).containsExactlyInAnyOrder("now a", "now b", "now c", "after a", "after b", "after c");
+    }
+
+    @Test
+    void theLossIsNoticedAlsoIfTheNewMessageAtTheOldPositionIsDeleted() {
+        DurableTopic.Subscription running = topic.subscribe(Start.oldest(), message -> handled.add(message.text()));
+        List<Runnable> deliveries = new CopyOnWriteArrayList<>();
+        topic.withExecutor(deliveries::add).subscribe("billing", Start.oldest(), message -> {});
+
+        recoverAnd(() -> {
+            publish(behind, "a", "b", "c");
+            cluster.await(behind.coordination().topic("orders").retain(1, 100));
+        });
+        deliveries.get(0).run();
+        cluster.time().advance(Duration.ofSeconds(2));
+
+        assertThat(handled).containsExactly("old 1", "old 2");
+        assertThatThrownBy(() -> cluster.await(running.ended())).hasMessageContaining("subscribe again");
+        assertThat(cluster.await(topic.position("billing"))).isEmpty();
     }
 }

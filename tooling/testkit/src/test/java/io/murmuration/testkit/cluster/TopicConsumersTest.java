@@ -307,4 +307,43 @@ class TopicConsumersTest {
 
         assertThat(handled).containsExactly("tea", "tea");
     }
+
+    @Test
+    void theFailureOfOneOfTwoSubscriptionsIsReportedAndSkipped(Cluster cluster) {
+        DurableTopic topic = orders(cluster.node(1));
+        topic.subscribe("billing", Start.oldest(), this::handle);
+        topic.subscribe("billing", Start.oldest(), message -> {});
+        cluster.time().advance(MOMENT);
+        cluster.await(topic.publishAll(List.of(Bytes.of("poison"), Bytes.of("poison"), Bytes.of("tea"))));
+
+        for (long position = 1; position <= 2; position++) {
+            cluster.time().advance(Duration.ofSeconds(5));
+            assertThat(billing(cluster).problem()).contains("still at " + position, "no such article");
+            assertThat(billing(cluster).lag()).isEqualTo(4 - position);
+            assertThat(cluster.await(topic.skip("billing"))).hasValue(position);
+        }
+        cluster.time().advance(MOMENT.multipliedBy(2));
+
+        assertThat(handled).containsExactly("tea");
+        assertThat(billing(cluster)).isEqualTo(new DurableTopic.SubscriberReport("billing", 3, 0, 0, ""));
+        assertThat(cluster.await(topic.skip("billing"))).isEmpty();
+    }
+
+    @Test
+    void aPassedSubscriptionIsReportedForAsLongAsItRuns(Cluster cluster) {
+        DurableTopic topic = orders(cluster.node(1));
+        cluster.await(topic.publish("poison"));
+        DurableTopic.Subscription failing = topic.subscribe("billing", Start.oldest(), this::handle);
+        cluster.time().advance(Duration.ofMinutes(3));
+        for (int others = 0; others < 2; others++) {
+            topic.subscribe("billing", Start.oldest(), message -> {});
+            cluster.time().advance(MOMENT.multipliedBy(3));
+            assertThat(billing(cluster).problem()).contains("still at 1");
+        }
+
+        cluster.await(failing.stop());
+        cluster.time().advance(MOMENT.multipliedBy(2));
+
+        assertThat(billing(cluster).problem()).isEmpty();
+    }
 }

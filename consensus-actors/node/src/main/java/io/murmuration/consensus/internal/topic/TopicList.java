@@ -9,12 +9,13 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.topic.Problem;
 import io.murmuration.consensus.topic.TopicKeys;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -98,7 +99,7 @@ public record TopicList(Kv kv, ReadMode mode) {
                         ? CompletableFuture.completedStage(List.<SubscriberReport>of())
                         : kv.find(Op.Range.of(keys.problems()).withLimit(SUBSCRIBERS), mode)
                                 .thenCompose(problems -> {
-                                    Map<String, Problem> byName = new HashMap<>();
+                                    NavigableMap<String, Problem> byName = new TreeMap<>();
                                     problems.entries()
                                             .forEach(each -> byName.put(
                                                     nameIn(keys.problems(), each), Problem.decode(each.value())));
@@ -118,16 +119,22 @@ public record TopicList(Kv kv, ReadMode mode) {
     }
 
     private CompletionStage<SubscriberReport> subscriber(
-            TopicKeys keys, KeyValue stored, Map<String, Problem> problems, long first, long last) {
+            TopicKeys keys, KeyValue stored, NavigableMap<String, Problem> problems, long first, long last) {
         String name = nameIn(keys.subscribers(), stored);
         long position = numberOr0(stored.value().utf8());
+        for (Problem passed : problems.subMap(name + "#", name + "$").values()) {
+            if (passed.position() > 0 && !passed.error().equals(Problem.SKIPPED)) {
+                String error = "one of its subscriptions is still at " + passed.position() + ": " + passed.error();
+                return waiting(keys, passed.position() - 1)
+                        .thenApply(found ->
+                                new SubscriberReport(name, position, found.count(), passed.failures(), error));
+            }
+        }
         if (position >= last) {
             return CompletableFuture.completedStage(new SubscriberReport(name, position, 0, 0, ""));
         }
         Problem problem = problems.getOrDefault(name, Problem.NONE);
-        // Positions jump at a restore, so the messages are counted.
-        Op.Range waiting = new Op.Range(TopicKeys.after(keys.messages(), position), 0, 0, false, true, false);
-        return kv.find(waiting, mode).thenApply(found -> {
+        return waiting(keys, position).thenApply(found -> {
             long missed = TopicKeys.isJumpOfRestore(position, first) ? 0 : Math.max(0, first - 1 - position);
             boolean fails = problem.position() > position && problem.failures() > 0;
             boolean keeps =
@@ -135,5 +142,10 @@ public record TopicList(Kv kv, ReadMode mode) {
             String error = fails || keeps ? problem.error() : missed > 0 ? "its next messages are no longer kept" : "";
             return new SubscriberReport(name, position, found.count() + missed, fails ? problem.failures() : 0, error);
         });
+    }
+
+    /** Positions jump at a restore, so the messages are counted. */
+    private CompletionStage<Reading> waiting(TopicKeys keys, long position) {
+        return kv.find(new Op.Range(TopicKeys.after(keys.messages(), position), 0, 0, false, true, false), mode);
     }
 }

@@ -176,7 +176,7 @@ final class TopicReader {
     private CompletionStage<Void> noteIfLost(long position) {
         return store.newestUpTo(position).thenAccept(kept -> {
             if (kept.published() > seen) {
-                throw usedAgain(kept.position(), position);
+                throw usedAgain(Math.max(1, kept.position()), position);
             }
             lost = kept.position() > 0 && kept.position() < position ? position : -1;
         });

@@ -161,17 +161,29 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
         if (position <= 0) {
             return CompletableFuture.completedStage(null);
         }
-        return edge(keys.sizes(), false).thenCompose(oldest -> {
-            if (oldest == 0 || oldest > position) {
+        return keptIn(KeyRange.prefix(keys.sizes()), false).thenCompose(oldest -> {
+            if (oldest.position() == 0 || oldest.position() > position) {
                 return CompletableFuture.completedStage(null);
             }
-            long end = Math.min(position, oldest + DELETIONS - 1);
+            long end = Math.min(position, oldest.position() + DELETIONS - 1);
             List<Op> both = List.of(
                     new Op.Delete(TopicKeys.upTo(keys.messages(), end), false),
                     new Op.Delete(TopicKeys.upTo(keys.sizes(), end), false));
-            return kv.commit(new Txn(guards, both, List.of()))
+            return noteIfFirst(oldest)
+                    .thenCompose(noted -> kv.commit(new Txn(guards, both, List.of())))
                     .thenCompose(done -> deleteUpTo(done.succeeded() && end < position ? position : 0, guards));
         });
+    }
+
+    /** A store that has no room even for that must still be trimmed. */
+    private CompletionStage<?> noteIfFirst(Kept oldest) {
+        if (oldest.position() != 1) {
+            return CompletableFuture.completedStage(null);
+        }
+        return kv.put(keys.removed(), Bytes.of(Long.toString(oldest.published())))
+                .exceptionallyCompose(failure -> GroupClient.reasonOf(failure).reason() == Reason.QUOTA
+                        ? CompletableFuture.completedStage(0L)
+                        : CompletableFuture.failedStage(GroupClient.causeOf(failure)));
     }
 
     /** Deletes all but the newest size, which says where the positions go on. */
@@ -256,22 +268,31 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
      * The newest position that is kept, up to some position.
      *
      * @param position 0 if there is none
-     * @param published the revision at which its message was published; 0 if there is none
+     * @param published the revision at which its message was published. If all up to the position
+     *     are deleted, that of the topic's first message; 0 if that is not known
      * @param revision of the store that was read
      */
     record Kept(long position, long published, long revision) {}
 
     CompletionStage<Kept> newest() {
-        return newestIn(KeyRange.prefix(keys.sizes()));
+        return keptIn(KeyRange.prefix(keys.sizes()), true);
     }
 
     CompletionStage<Kept> newestUpTo(long position) {
-        return newestIn(TopicKeys.upTo(keys.sizes(), position));
+        return keptIn(TopicKeys.upTo(keys.sizes(), position), true).thenCompose(kept -> {
+            if (kept.position() > 0 || position == 0) {
+                return CompletableFuture.completedStage(kept);
+            }
+            return read(Op.Range.of(keys.removed())).thenApply(found -> {
+                String first = found.first().map(entry -> entry.value().utf8()).orElse("");
+                return new Kept(0, first.matches("[0-9]{1,18}") ? Long.parseLong(first) : 0, kept.revision());
+            });
+        });
     }
 
     /** A size is put once, and a recovery raises its revision and version equally. */
-    private CompletionStage<Kept> newestIn(KeyRange sizes) {
-        return read(new Op.Range(sizes, 0, 1, true, false, true))
+    private CompletionStage<Kept> keptIn(KeyRange sizes, boolean newest) {
+        return read(new Op.Range(sizes, 0, 1, true, false, newest))
                 .thenApply(found -> found.first()
                         .map(size -> new Kept(
                                 TopicKeys.position(size.key()),
@@ -308,11 +329,56 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                         last -> newestUpTo(position).thenApply(kept -> last < position || kept.published() > seen));
     }
 
-    CompletionStage<Problem> problem(String subscriber) {
-        return read(Op.Range.of(keys.problem(subscriber)))
-                .thenApply(found -> found.first()
-                        .map(entry -> Problem.decode(entry.value()))
-                        .orElse(Problem.NONE));
+    /** A problem, and the key that has it. */
+    record Noted(Bytes key, Problem problem) {}
+
+    private CompletionStage<Problem> problem(String subscriber) {
+        return read(Op.Range.of(keys.problem(subscriber))).thenApply(TopicStore::problemIn);
+    }
+
+    private static Problem problemIn(Reading found) {
+        return found.first().map(entry -> Problem.decode(entry.value())).orElse(Problem.NONE);
+    }
+
+    /**
+     * Returns what the store has of the problem of one subscription, which may be the mark of a
+     * skip. If another subscription of the name has passed the message, it stores the problem under
+     * a key of its own. The position is read first, since a skip moves it and leaves its mark.
+     */
+    CompletionStage<Noted> lookUp(String subscriber, Problem own) {
+        return position(keys.subscriber(subscriber))
+                .thenCompose(stored -> problem(subscriber)
+                        .thenCompose(common -> stored.orElse(0) < own.position() || common.skips(own.position())
+                                ? CompletableFuture.completedStage(new Noted(keys.problem(subscriber), common))
+                                : reportPassed(passed(subscriber, own.position()), own)));
+    }
+
+    private CompletionStage<Noted> reportPassed(Bytes key, Problem own) {
+        return read(Op.Range.of(key)).thenCompose(found -> {
+            Problem known = problemIn(found);
+            if (known.skips(own.position()) || known.failures() >= own.failures()) {
+                return CompletableFuture.completedStage(new Noted(key, known));
+            }
+            Compare unchanged = Compare.unchangedSince(
+                    key, found.first().map(KeyValue::modRevision).orElse(0L));
+            return kv.commit(Txn.onlyIf(unchanged, Op.put(key, own.encode()))).thenApply(done -> new Noted(key, own));
+        });
+    }
+
+    private Bytes passed(String subscriber, long position) {
+        return keys.passedProblems(subscriber).concat(TopicKeys.digits(position));
+    }
+
+    /**
+     * Deletes the problems that subscriptions may have left when their process died. One that still
+     * fails stores its problem again within a second.
+     */
+    CompletionStage<?> dropPassed(String subscriber) {
+        KeyRange all = KeyRange.prefix(keys.passedProblems(subscriber));
+        return read(new Op.Range(all, 0, 1, true, false, false))
+                .thenCompose(found -> found.first().isEmpty()
+                        ? CompletableFuture.completedStage(null)
+                        : kv.commit(Txn.of(new Op.Delete(all, false))).thenApply(done -> null));
     }
 
     /** Stores a problem, unless the stored position has passed its message. */
@@ -327,29 +393,58 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                 new Txn(List.of(hasPassed), List.of(), List.of(Op.put(keys.problem(subscriber), problem.encode()))));
     }
 
-    /** Deletes a problem. The mark of a skip stays, as a subscription may not have seen it yet. */
-    void solved(String subscriber) {
-        Bytes key = keys.problem(subscriber);
-        read(Op.Range.of(key))
-                .thenAccept(found -> found.first().ifPresent(entry -> {
-                    Problem problem = Problem.decode(entry.value());
-                    Op change = problem.failures() == 0
-                            ? markSkipped(subscriber, problem.position())
-                            : new Op.Delete(KeyRange.single(key), false);
-                    kv.commit(Txn.onlyIf(Compare.unchangedSince(key, entry.modRevision()), change));
-                }));
+    /** Deletes the problem of a subscription that has gone on after this position. */
+    void solved(String subscriber, long position) {
+        clear(keys.problem(subscriber));
+        withdraw(subscriber, position);
     }
 
-    private Op markSkipped(String subscriber, long position) {
-        return Op.put(keys.problem(subscriber), new Problem(position, 0, Problem.SKIPPED).encode());
+    /** Deletes the problem of a subscription that others of its name have passed. */
+    CompletionStage<?> withdraw(String subscriber, long position) {
+        return clear(passed(subscriber, position));
+    }
+
+    /** The mark of a skip stays, as a subscription may not have seen it yet. */
+    private CompletionStage<?> clear(Bytes key) {
+        return read(Op.Range.of(key)).thenCompose(found -> {
+            if (found.first().isEmpty()) {
+                return CompletableFuture.completedStage(null);
+            }
+            Problem problem = problemIn(found);
+            Op change = problem.failures() == 0
+                    ? markSkipped(key, problem.position())
+                    : new Op.Delete(KeyRange.single(key), false);
+            return kv.commit(Txn.onlyIf(
+                            Compare.unchangedSince(key, found.entries().get(0).modRevision()), change))
+                    .thenApply(done -> null);
+        });
+    }
+
+    private static Op markSkipped(Bytes key, long position) {
+        return Op.put(key, new Problem(position, 0, Problem.SKIPPED).encode());
     }
 
     /**
      * Moves a subscriber past the message for which it fails; returns its position, if there is
-     * one.
+     * one. Of several subscriptions that fail, it moves the one with the oldest message.
      */
     public CompletionStage<OptionalLong> skip(String subscriber) {
         keys.subscriber(subscriber);
+        Bytes prefix = keys.passedProblems(subscriber);
+        return read(Op.Range.of(KeyRange.prefix(prefix)).withLimit(PAGE)).thenCompose(found -> {
+            for (KeyValue entry : found.entries()) {
+                Problem problem = Problem.decode(entry.value());
+                if (problem.failures() > 0) {
+                    Op olderMarks = new Op.Delete(new KeyRange(prefix, entry.key()), false);
+                    return kv.commit(Txn.of(olderMarks, markSkipped(entry.key(), problem.position())))
+                            .thenApply(done -> OptionalLong.of(problem.position()));
+                }
+            }
+            return skipAtPosition(subscriber);
+        });
+    }
+
+    private CompletionStage<OptionalLong> skipAtPosition(String subscriber) {
         return problem(subscriber).thenCompose(problem -> {
             if (problem.failures() == 0) {
                 return skipMissed(subscriber);
@@ -364,7 +459,8 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
     /** A running subscription learns of it by the mark: it may have the messages in its memory. */
     private CompletionStage<TxnResult> skipTo(String subscriber, long position) {
         Bytes key = keys.subscriber(subscriber);
-        List<Op> both = List.of(Op.put(key, TopicKeys.digits(position)), markSkipped(subscriber, position));
+        List<Op> both =
+                List.of(Op.put(key, TopicKeys.digits(position)), markSkipped(keys.problem(subscriber), position));
         return kv.commit(new Txn(List.of(isBefore(key, position)), both, List.of()));
     }
 
@@ -395,7 +491,8 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
     public CompletionStage<Boolean> forget(String subscriber) {
         return kv.commit(Txn.of(
                         new Op.Delete(KeyRange.single(keys.subscriber(subscriber)), false),
-                        new Op.Delete(KeyRange.single(keys.problem(subscriber)), false)))
+                        new Op.Delete(KeyRange.single(keys.problem(subscriber)), false),
+                        new Op.Delete(KeyRange.prefix(keys.passedProblems(subscriber)), false)))
                 .thenApply(done -> ((OpResult.Deleted) done.results().get(0)).count() > 0);
     }
 

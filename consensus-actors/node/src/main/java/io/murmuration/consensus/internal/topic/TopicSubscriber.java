@@ -15,7 +15,6 @@ import io.murmuration.consensus.topic.TopicKeys;
 import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.security.text.ShownText;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -88,8 +87,8 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     /** Whether it is looked at how long the calls of the listener take. */
     private boolean watched;
 
-    /** Whether the store may have a problem of this subscriber. */
-    private volatile boolean reported;
+    /** The problem of this subscription that the store may have. */
+    private volatile @Nullable Problem reported;
 
     private volatile boolean counted;
 
@@ -166,8 +165,9 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
             long beforeOldest =
                     page.messages().isEmpty() ? last : page.messages().get(0).position() - 1;
             long from = start instanceof Start.Oldest ? beforeOldest : after;
-            CompletionStage<?> noted =
-                    name == null || closed ? CompletableFuture.completedStage(null) : store.advance(name, from);
+            CompletionStage<?> noted = name == null || subscriber == null || closed
+                    ? CompletableFuture.completedStage(null)
+                    : store.advance(name, from).thenCombine(store.dropPassed(subscriber), (moved, dropped) -> moved);
             CompletionStage<Boolean> jumps =
                     from < beforeOldest ? store.keepsUpTo(from) : CompletableFuture.completedStage(false);
             return noted.thenAcceptBoth(jumps, (done, isJump) -> {
@@ -263,10 +263,20 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
     /** Stores the position, too: a subscriber without one is in no list, and cannot be moved. */
     private void report(Problem problem) {
         if (subscriber != null && name != null && skipped != problem.position()) {
-            reported = true;
+            reported = problem;
             store.advanceUnlessLost(name, position, reader.seen());
             store.report(subscriber, problem);
         }
+    }
+
+    /** Keeps the problem in the store, and returns what that has of it. */
+    private CompletionStage<TopicStore.Noted> lookUp(String own, Problem problem) {
+        return store.lookUp(own, problem).whenComplete((noted, failure) -> {
+            Problem now = reported;
+            if (closed || now == null || now.position() != problem.position()) {
+                store.withdraw(own, problem.position());
+            }
+        });
     }
 
     /** Looks each second whether the listener is still in the call with this number. */
@@ -283,17 +293,19 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
                 }
             }
             boolean hangs = now == call && looks > HANGS_FROM;
+            Problem problem = reported;
             if (now == call && looks == HANGS_FROM) {
                 LOG.warn("listener has not returned: topic={} position={} seconds={}", topic(), at + 1, looks);
                 report(new Problem(at + 1, 1, "its listener has not returned for " + looks + " s or more"));
-            } else if (hangs || reported) {
-                store.problem(own).thenAccept(problem -> interruptIfSkipped(problem, at + 1, hangs));
+            } else if (problem != null) {
+                lookUp(own, problem).thenAccept(noted -> interruptIfSkipped(noted, at + 1, hangs));
             }
             watch(own, now, now == call ? looks + 1 : 0);
         });
     }
 
-    private synchronized void interruptIfSkipped(Problem problem, long hanging, boolean hangs) {
+    private synchronized void interruptIfSkipped(TopicStore.Noted noted, long hanging, boolean hangs) {
+        Problem problem = noted.problem();
         if (problem.skips(hanging) && skipped != hanging && position == hanging - 1) {
             LOG.warn("message skipped on request, listener interrupted: topic={} position={}", topic(), hanging);
             skipped = hanging;
@@ -303,10 +315,7 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
                 && position == hanging - 1
                 && problem.error().equals(Problem.SKIPPED)) {
             LOG.error("listener ignores the interrupt, restart this node: topic={} position={}", topic(), hanging);
-            store.kv()
-                    .put(
-                            store.keys().problem(Objects.requireNonNull(subscriber)),
-                            new Problem(problem.position(), 0, IGNORES).encode());
+            store.kv().put(noted.key(), new Problem(problem.position(), 0, IGNORES).encode());
         }
     }
 
@@ -315,12 +324,13 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
         Duration step = wait.compareTo(LOOK) < 0 || subscriber == null ? wait : LOOK;
         store.kv().timing().forCallbacks().after(step, () -> {
             String own = subscriber;
-            if (own == null || closed || failures < REPORTED_FROM) {
+            Problem problem = reported;
+            if (own == null || closed || failures < REPORTED_FROM || problem == null) {
                 schedule();
                 return;
             }
-            store.problem(own).whenComplete((problem, failure) -> {
-                if (problem != null && problem.skips(failing)) {
+            lookUp(own, problem).whenComplete((noted, failure) -> {
+                if (noted != null && noted.problem().skips(failing)) {
                     LOG.warn("message skipped on request: topic={} position={}", topic(), failing);
                     skipped = failing;
                 }
@@ -408,9 +418,10 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
         position = next;
         pause = FIRST_PAUSE;
         logged = null;
-        if (subscriber != null && reported) {
-            reported = false;
-            store.solved(subscriber); // One that stays counts no more, as the position has passed it.
+        Problem problem = reported;
+        if (subscriber != null && problem != null) {
+            reported = null;
+            store.solved(subscriber, problem.position());
         }
         failures = 0;
         StoredPosition kept = stored;
@@ -452,6 +463,10 @@ public final class TopicSubscriber implements DurableTopic.Subscription {
 
     private CompletionStage<Void> storeAtLast() {
         StoredPosition kept = stored;
+        Problem problem = reported;
+        if (subscriber != null && problem != null) {
+            store.withdraw(subscriber, problem.position());
+        }
         return kept == null ? CompletableFuture.completedStage(null) : kept.close();
     }
 
