@@ -359,13 +359,14 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
             return;
         }
         nowNanos = nanoClock.getAsLong();
+        LongSupplier seeds = Surroundings.of(getContext().getSystem()).seeds();
         Swim created = new Swim(
                 settings.swim(),
                 new Self(parts.published().self(), attributes),
                 PacketCodec::sizeOf,
-                new SeededRandom(
-                        Surroundings.of(getContext().getSystem()).seeds().getAsLong()),
+                new SeededRandom(seeds.getAsLong()),
                 nowNanos);
+        created.keyCookies(seeds.getAsLong(), seeds.getAsLong());
         core = created;
         Recording recording = Recording.of(getContext().getSystem());
         if (recording.isEnabled()) {

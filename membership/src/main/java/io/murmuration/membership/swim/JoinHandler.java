@@ -4,6 +4,7 @@ import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.NodeId;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,8 +62,12 @@ final class JoinHandler {
     private final MemberUpdates memberUpdates;
     private final Joining joining;
     private final BiConsumer<Entry, Long> onMet;
-    private final long secret;
     private final Map<String, NameCheck> checks = new LinkedHashMap<>();
+
+    /** The halves of the key of cookies. */
+    private long keyLow;
+
+    private long keyHigh;
 
     /**
      * Creates the handler.
@@ -76,7 +81,18 @@ final class JoinHandler {
         this.memberUpdates = memberUpdates;
         this.joining = joining;
         this.onMet = onMet;
-        this.secret = node.random.nextLong();
+        this.keyLow = node.random.nextLong();
+    }
+
+    void keyCookies(long low, long high) {
+        keyLow = low;
+        keyHigh = high;
+    }
+
+    /** Returns the cookie for an address. A node that knows it receives packets there. */
+    private long cookie(Address address) {
+        long cookie = SipHash.of(keyLow, keyHigh, address.toString().getBytes(StandardCharsets.UTF_8));
+        return cookie == 0 ? 1 : cookie;
     }
 
     void onJoin(Address from, Packet.Header header, SwimMessage.Join join) {
@@ -95,7 +111,7 @@ final class JoinHandler {
         boolean member = entry != null && entry.id().equals(id) && entry.isLive();
         // The source address of a datagram can be forged. Without the cookie, a small request could
         // direct a welcome and a whole view at a third party.
-        if (!known && join.cookie() != Joining.cookie(secret, from)) {
+        if (!known && join.cookie() != cookie(from)) {
             giveCookie(from, header, join.request());
         } else if (!member && hasNoVersionForAll(from, header, join)) {
             return;
@@ -120,7 +136,7 @@ final class JoinHandler {
                 header.sender().uid(),
                 Versions.of(header),
                 null,
-                new SwimMessage.Cookie(Joining.cookie(secret, from), request));
+                new SwimMessage.Cookie(cookie(from), request));
     }
 
     /**

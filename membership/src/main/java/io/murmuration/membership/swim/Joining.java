@@ -1,6 +1,5 @@
 package io.murmuration.membership.swim;
 
-import io.murmuration.gossip.view.ViewDigest;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.NodeId;
@@ -248,11 +247,5 @@ final class Joining {
             }
         }
         return false;
-    }
-
-    /** Returns the cookie for an address. A node that knows it receives packets there. */
-    static long cookie(long secret, Address address) {
-        long cookie = ViewDigest.mix(secret ^ ViewDigest.hash(address.toString()));
-        return cookie == 0 ? 1 : cookie;
     }
 }

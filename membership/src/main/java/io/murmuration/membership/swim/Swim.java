@@ -92,6 +92,14 @@ public final class Swim {
                         ownName));
     }
 
+    /**
+     * Sets the secret key of join cookies; call it before the first input. Without it, the key
+     * comes from the generator, whose state others can compute from the numbers in packets.
+     */
+    public void keyCookies(long low, long high) {
+        joinHandler.keyCookies(low, high);
+    }
+
     /** Passes all inputs from now on to {@code listener} too. */
     public void listen(SwimInput.Listener listener) {
         inputs = listener;

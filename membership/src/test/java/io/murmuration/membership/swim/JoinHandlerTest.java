@@ -11,6 +11,7 @@ import io.murmuration.membership.member.Tags;
 import io.murmuration.membership.swim.Core.Flight;
 import io.murmuration.membership.swim.Cores.Puppet;
 import io.murmuration.membership.wire.PacketCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -229,5 +230,24 @@ class JoinHandlerTest {
 
         assertThat(alone.up).isTrue();
         assertThat(alone.notes).hasAtLeastOneElementOfType(Effects.Note.SeedsSilent.class);
+    }
+
+    @Test
+    void aCookieIsTheKeyedHashOfTheAddress() {
+        a.swim.keyCookies(3, 4);
+        Puppet b = cores.puppet("b", 1);
+
+        b.say(a, new SwimMessage.Join(b.record(), 0, 0));
+
+        assertThat(a.sent("b", SwimMessage.Cookie.class).get(0).cookie())
+                .isEqualTo(SipHash.of(3, 4, b.address.toString().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void theHashOfCookiesIsSipHash() {
+        byte[] message = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14};
+
+        assertThat(SipHash.of(0x0706050403020100L, 0x0f0e0d0c0b0a0908L, message))
+                .isEqualTo(0xa129ca6149be45e5L);
     }
 }
