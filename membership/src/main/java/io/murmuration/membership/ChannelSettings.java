@@ -26,8 +26,7 @@ record ChannelSettings(Duration readyTimeout, int crashPort) {
         if (timeout.isNegative()) {
             throw read.bad("shared-state.ready-timeout", "0 s or more");
         }
-        boolean isTransient = application.hasPath(TRANSIENT)
-                && application.getString(TRANSIENT).matches("on|true|yes");
+        boolean isTransient = SettingsReader.of(application).isOn(TRANSIENT);
         int port = read.parsed("crash-port", "auto, on, off, or a port from 0 to 65535", text -> switch (text) {
             case "auto" -> isTransient ? 0 : OFF;
             case "on", "true", "yes" -> 0;

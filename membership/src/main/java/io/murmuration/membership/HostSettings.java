@@ -103,7 +103,7 @@ public final class HostSettings {
 
     private void deriveRemoting() {
         String host = host();
-        if (host.isEmpty() || application.getString("akka.actor.provider").equals("local")) {
+        if (host.isEmpty() || SettingsReader.of(application).is("akka.actor.provider", "local")) {
             return;
         }
         if (keys() != null && isDefault(application, ARTERY + "transport")) {
@@ -168,8 +168,8 @@ public final class HostSettings {
         if (!Address.isWildcard(host)) {
             return host;
         }
-        String advertised = application.getString(GOSSIP + "advertise.host");
-        String bound = application.getString(GOSSIP + "bind.host");
+        String advertised = SettingsReader.of(application).text(GOSSIP + "advertise.host");
+        String bound = SettingsReader.of(application).text(GOSSIP + "bind.host");
         LiveKeys keys = keys();
         String certified = keys == null ? "" : keys.current().keys().address();
         if (!advertised.isEmpty()) {
@@ -197,7 +197,7 @@ public final class HostSettings {
     }
 
     private String text(String key) {
-        return String.valueOf(derived.getOrDefault(key, application.getString(key)));
+        return String.valueOf(derived.getOrDefault(key, SettingsReader.of(application).text(key)));
     }
 
     private Config result() {

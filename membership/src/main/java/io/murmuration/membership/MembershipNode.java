@@ -77,8 +77,9 @@ record MembershipNode(
     private static void refuseCheckOfOwnMessages(Config config) {
         String key = "akka.actor.no-serialization-verification-needed-class-prefix";
         String own = "io.murmuration.";
-        if (config.getBoolean("akka.actor.serialize-messages")
-                && config.getStringList(key).stream().noneMatch(own::startsWith)) {
+        SettingsReader read = SettingsReader.of(config);
+        if (read.onOff("akka.actor.serialize-messages")
+                && read.texts(key).stream().noneMatch(own::startsWith)) {
             throw new IllegalArgumentException("akka.actor.serialize-messages = on would drop the messages between"
                     + " the actors of this node: add \"" + own + "\" to " + key);
         }

@@ -98,7 +98,7 @@ public record SecuritySettings(@Nullable LiveKeys keys, boolean acceptOpen) {
     }
 
     private static void refuseOther(Config complete, String key, String certified) {
-        String given = complete.getString(MEMBERSHIP + key);
+        String given = SettingsReader.of(complete).text(MEMBERSHIP + key);
         if (!given.equals(certified)) {
             throw new IllegalArgumentException(MEMBERSHIP + key + " = '" + given + "': the certificate names "
                     + certified + ": leave the setting out, or use the keys of " + given);

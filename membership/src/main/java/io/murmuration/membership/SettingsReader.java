@@ -1,17 +1,22 @@
 package io.murmuration.membership;
 
+import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,13 +26,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the settings below one path. All modules with settings use it. Invalid values cause an
- * {@link IllegalArgumentException} that names the key, its value and what is allowed.
+ * Reads the settings below one path. No other class reads the value of a setting. No value is cut or
+ * rounded to fit: an invalid one causes an {@link IllegalArgumentException} that names the key, its
+ * value and what is allowed.
  */
 public final class SettingsReader {
 
@@ -41,6 +49,8 @@ public final class SettingsReader {
             "config",
             "services",
             "sites",
+            "etcd",
+            "zookeeper",
             "consul",
             "management",
             "lease",
@@ -48,6 +58,19 @@ public final class SettingsReader {
             "cluster-formation");
     private static final SortedSet<String> PLAIN = keys("host", "insecure");
     private static final int MISSPELT = 2;
+    private static final String ALONE = "value";
+
+    /** A dot before exactly three digits, which much of the world writes between thousands. */
+    private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2}\\.\\d{3}\\s*(\\p{L}*)");
+
+    private static final String WITHOUT_DOT = "written without a dot between thousands";
+
+    /** A number and its unit. */
+    private static final Pattern AMOUNT = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18})?)\\s*(\\p{L}+)\\s*");
+
+    /** Units of time that people write, with their names in HOCON. */
+    private static final Map<String, String> TIME_UNITS =
+            Map.of("sec", "s", "secs", "s", "min", "m", "mins", "m", "hr", "h", "hrs", "h");
 
     private final String root;
     private final Config config;
@@ -56,6 +79,12 @@ public final class SettingsReader {
     public SettingsReader(String root, Config config) {
         this.root = root;
         this.config = config;
+    }
+
+    /** Returns a reader whose keys are whole paths, such as those of Akka. */
+    @InternalApi
+    public static SettingsReader of(Config application) {
+        return new SettingsReader("", application);
     }
 
     /** Returns the keys, sorted, for {@link #refuseUnknown}. */
@@ -110,7 +139,7 @@ public final class SettingsReader {
             return maker.get();
         } catch (IllegalArgumentException e) {
             String problem = String.valueOf(e.getMessage());
-            throw problem.startsWith(root) ? e : new IllegalArgumentException(root + "." + problem, e);
+            throw problem.startsWith(root) ? e : new IllegalArgumentException(path(problem), e);
         }
     }
 
@@ -119,9 +148,44 @@ public final class SettingsReader {
         return read(key, "a text", config::getString);
     }
 
-    /** Reads a list of texts. */
+    /** Reads the name of a choice, in small letters and without blanks around it. */
+    @InternalApi
+    public String word(String key) {
+        return text(key).strip().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns whether the key is set, and to this {@link #word}. */
+    @InternalApi
+    public boolean is(String key, String word) {
+        return config.hasPath(key) && word(key).equals(word);
+    }
+
+    /** Returns whether the key is set, and to {@code on}. */
+    @InternalApi
+    public boolean isOn(String key) {
+        return config.hasPath(key) && onOff(key);
+    }
+
+    /** Returns whether the key has one text, and no list or block. */
+    @InternalApi
+    public boolean isText(String key) {
+        return config.hasPath(key) && config.getValue(key).valueType() == ConfigValueType.STRING;
+    }
+
+    /**
+     * Reads a list of texts, which may be one text with commas, as in a file of properties. The
+     * elements of a list are taken whole.
+     */
     public List<String> texts(String key) {
-        return read(key, "a list of texts, such as [\"10.0.0.1:7100\", \"10.0.0.2:7100\"]", config::getStringList);
+        if (!isText(key)) {
+            return read(key, "a list of texts, such as [\"a\", \"b\"]", config::getStringList);
+        } else if (text(key).strip().startsWith("[")) {
+            throw bad(key, "a list of texts outside of quotes, or one text with commas and without brackets");
+        }
+        return Stream.of(text(key).split(",", -1))
+                .map(String::strip)
+                .filter(each -> !each.isEmpty())
+                .toList();
     }
 
     /**
@@ -129,22 +193,30 @@ public final class SettingsReader {
      * Commas, semicolons, blanks and line ends separate them.
      */
     public List<String> textsOrOne(String key) {
-        boolean one = config.hasPath(key) && config.getValue(key).valueType() == ConfigValueType.STRING;
-        return (one ? List.of(text(key)) : texts(key))
-                .stream()
-                        .flatMap(each -> Stream.of(each.split("[,;\\s]+", -1)))
-                        .filter(each -> !each.isEmpty())
-                        .toList();
+        String rule = "a list of texts, such as [\"10.0.0.1:7100\", \"10.0.0.2:7100\"]";
+        List<String> written = isText(key) ? List.of(text(key)) : read(key, rule, config::getStringList);
+        return written.stream()
+                .flatMap(each -> Stream.of(each.split("[,;\\s]+", -1)))
+                .filter(each -> !each.isEmpty())
+                .toList();
     }
 
-    /** Reads {@code on} or {@code off}. */
+    /** Reads {@code on} or {@code off}, or another usual word for them, in any case. */
     public boolean onOff(String key) {
-        return read(key, "on or off", config::getBoolean);
+        return converted(key, "on or off", text -> switch (text.toLowerCase(Locale.ROOT)) {
+            case "on", "true", "yes", "1" -> true;
+            case "off", "false", "no", "0" -> false;
+            default -> throw new IllegalArgumentException(text);
+        });
     }
 
-    /** Reads a whole number. */
+    /** Reads a whole number. It refuses {@code 10.000}, which may mean ten or ten thousand. */
     public int wholeNumber(String key) {
-        return read(key, "a whole number", config::getInt);
+        int number = converted(key, "a whole number", text -> new BigDecimal(text).intValueExact());
+        if (THOUSANDS.matcher(text(key).strip()).matches()) {
+            throw bad(key, "a whole number, " + WITHOUT_DOT);
+        }
+        return number;
     }
 
     /** Reads a number. */
@@ -152,25 +224,89 @@ public final class SettingsReader {
         return read(key, "a number", config::getDouble);
     }
 
-    /** Reads an amount of bytes. */
+    /** Reads an amount of bytes. The case of the unit does not matter. */
     public long bytes(String key) {
-        return read(key, "an amount of bytes, such as 64 MiB", config::getBytes);
+        long bytes = converted(key, "an amount of bytes, such as 64 MiB", SettingsReader::bytesOf);
+        checkDot(key, "|b|bytes?");
+        return bytes;
     }
 
-    /** Reads a duration. Warns about a number without a unit, which is read as milliseconds. */
-    public Duration duration(String key) {
-        if (config.hasPath(key)
-                && String.valueOf(config.getValue(key).unwrapped()).matches("\\s*[1-9][0-9]*\\s*")) {
-            LOG.warn(
-                    "duration without a unit is read as milliseconds: write {}.{} = {} ms, or another unit",
-                    root,
-                    key,
-                    config.getValue(key).unwrapped());
+    private static long bytesOf(String text) {
+        Matcher amount = AMOUNT.matcher(text);
+        if (!amount.matches()) {
+            return text.matches("[\\d.]+")
+                    ? new BigDecimal(text).longValueExact()
+                    : alone(text).getBytes(ALONE);
         }
-        return read(key, "a duration with its unit, such as 250 ms or 2 s", config::getDuration);
+        String unit = amount.group(2).toLowerCase(Locale.ROOT);
+        String spelt = unit.equals("kb")
+                ? "kB"
+                : unit.length() <= 3 ? unit.toUpperCase(Locale.ROOT).replace('I', 'i') : unit;
+        return alone(amount.group(1) + spelt).getBytes(ALONE);
     }
 
-    /** Reads a block of texts. */
+    /**
+     * Reads a duration, such as {@code 90 s}, {@code 1m30s} or {@code PT90S}. Warns about a number
+     * without a unit, which is read as milliseconds.
+     */
+    public Duration duration(String key) {
+        Duration duration =
+                converted(key, "a duration with its unit, such as 250 ms or 2 s", SettingsReader::durationOf);
+        checkDot(key, "|[mun]s|(milli|micro|nano).*");
+        if (!duration.isZero() && word(key).matches("[\\d.]+")) {
+            LOG.warn(
+                    "duration without a unit is read as milliseconds: write {} = {} ms, or another unit",
+                    path(key),
+                    word(key));
+        }
+        return duration;
+    }
+
+    private static Duration durationOf(String text) {
+        if (text.matches("[pP].*")) {
+            return Duration.ofNanos(Duration.parse(text).toNanos());
+        }
+        Duration sum = Duration.ZERO;
+        Matcher part = AMOUNT.matcher(text);
+        while (part.lookingAt()) {
+            // M may mean months.
+            String unit = part.group(2).equals("M") ? "M" : part.group(2).toLowerCase(Locale.ROOT);
+            sum = sum.plus(
+                    alone(part.group(1) + TIME_UNITS.getOrDefault(unit, unit)).getDuration(ALONE));
+            if (part.end() == text.length()) {
+                return Duration.ofNanos(sum.toNanos());
+            }
+            part.region(part.end(), text.length());
+        }
+        return alone(text).getDuration(ALONE);
+    }
+
+    /** Nobody means a fraction of a small unit by {@code 2.000}; of a large one, some do. */
+    private void checkDot(String key, String smallUnits) {
+        Matcher amount = THOUSANDS.matcher(word(key));
+        if (amount.matches() && amount.group(1).matches(smallUnits)) {
+            throw bad(key, WITHOUT_DOT);
+        } else if (amount.matches()) {
+            LOG.warn("the dot is read as a decimal point, not as a mark of thousands: {} = {}", path(key), text(key));
+        }
+    }
+
+    /** Lets the library convert a text. */
+    private static Config alone(String text) {
+        return ConfigValueFactory.fromAnyRef(text).atKey(ALONE);
+    }
+
+    /** Converts the text as it is written, which the library keeps for numbers, too. */
+    private <T> T converted(String key, String rule, Function<String, T> convert) {
+        String text = read(key, rule, config::getString).strip();
+        try {
+            return convert.apply(text);
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException | ConfigException e) {
+            throw bad(key, THOUSANDS.matcher(text).lookingAt() ? rule + ", " + WITHOUT_DOT : rule);
+        }
+    }
+
+    /** Reads a block of texts. Numbers stay as they are written; null is left out. */
     public SortedMap<String, String> textsByKey(String key) {
         SortedMap<String, String> texts = new TreeMap<>();
         ConfigObject object = read(key, "a block of key = text", config::getObject);
@@ -179,21 +315,23 @@ public final class SettingsReader {
             if (type == ConfigValueType.OBJECT || type == ConfigValueType.LIST) {
                 throw bad(key + "." + entry.getKey(), "a text; a dot in a key needs quotes around it");
             }
-            texts.put(entry.getKey(), String.valueOf(entry.getValue().unwrapped()));
+            if (type != ConfigValueType.NULL) {
+                texts.put(entry.getKey(), entry.getValue().atKey(ALONE).getString(ALONE));
+            }
         }
         return texts;
     }
 
     /**
      * Reads a text and converts it with {@code parse}, which throws an IllegalArgumentException if
-     * the text is invalid.
+     * the text is invalid. It then gets a second try, in small letters and without outer blanks.
      */
     public <T> T parsed(String key, String rule, Function<String, T> parse) {
         String text = text(key);
         try {
             return parse.apply(text);
-        } catch (IllegalArgumentException e) {
-            throw bad(key, rule);
+        } catch (IllegalArgumentException asWritten) {
+            return converted(key, rule, stripped -> parse.apply(stripped.toLowerCase(Locale.ROOT)));
         }
     }
 
@@ -201,10 +339,18 @@ public final class SettingsReader {
      * Returns an exception that says that the value of {@code key} must be as {@code rule} says.
      */
     public IllegalArgumentException bad(String key, String rule) {
-        String value = config.hasPathOrNull(key) && !config.getIsNull(key)
-                ? config.getValue(key).render(ConfigRenderOptions.concise())
-                : "nothing";
-        return new IllegalArgumentException(root + "." + key + " = " + value + ": must be " + rule);
+        String value = "nothing";
+        if (config.hasPath(key)) {
+            ConfigValue set = config.getValue(key);
+            value = set.valueType() == ConfigValueType.NUMBER
+                    ? config.getString(key)
+                    : set.render(ConfigRenderOptions.concise());
+        }
+        return new IllegalArgumentException(path(key) + " = " + value + ": must be " + rule);
+    }
+
+    private String path(String key) {
+        return root.isEmpty() ? key : root + "." + key;
     }
 
     /**

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.serialization.SerializationExtension;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.membership.internal.jackson.OptionalScalaModule;
 import java.io.IOException;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Akka loads in an application that includes none of the recommended settings. */
@@ -89,6 +93,35 @@ class JacksonModulesTest {
                             .getOrCreate("jackson-json", Optional.empty())
                             .getRegisteredModuleIds())
                     .contains(new Added().getTypeId());
+        } finally {
+            system.terminate();
+        }
+    }
+
+    record Price(int cents) {}
+
+    /** Writes a price as one text. */
+    public static final class Prices extends SimpleModule {
+        private static final long serialVersionUID = 1;
+
+        public Prices() {
+            addSerializer(Price.class, ToStringSerializer.instance);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jackson-json, 34", "jackson-cbor, 110"})
+    void theFirstMessageUsesAnAddedModuleWithoutExtensionsAndWithoutANode(String binding, byte first) {
+        Config own = ConfigFactory.parseString(ROOT + "jackson-modules += \"" + Prices.class.getName() + "\""
+                + ", akka.library-extensions = [], akka.actor.serialization-bindings.\"" + Price.class.getName()
+                + "\" = " + binding);
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop", ConfigFactory.load(own));
+        try {
+            byte[] bytes =
+                    SerializationExtension.get(system).serialize(new Price(5)).get();
+
+            assertThat(new String(bytes, StandardCharsets.ISO_8859_1)).contains("Price[cents=5]");
+            assertThat(bytes[0]).as("the start of a text in this format").isEqualTo(first);
         } finally {
             system.terminate();
         }

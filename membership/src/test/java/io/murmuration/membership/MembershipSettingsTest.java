@@ -59,7 +59,7 @@ class MembershipSettingsTest {
         logger.addAppender(log);
         try {
             SettingsReader.warnOfUnusedBlocks(
-                    ConfigFactory.parseString("murmuration { managment.enabled = on, mine.a = 1 }")
+                    ConfigFactory.parseString("murmuration { managment.enabled = on, etcd.enabled = on, mine.a = 1 }")
                             .withFallback(application("")));
         } finally {
             logger.detachAppender(log);
@@ -67,7 +67,8 @@ class MembershipSettingsTest {
 
         assertThat(log.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly(
+                .containsExactlyInAnyOrder(
+                        "settings without effect: key=murmuration.etcd missing=the library murmuration-etcd",
                         "settings without effect: key=murmuration.managment advice=write murmuration.management");
     }
 
@@ -238,5 +239,10 @@ class MembershipSettingsTest {
         public CompletionStage<List<Address>> contactPoints() {
             return CompletableFuture.completedFuture(List.of(address));
         }
+    }
+
+    @Test
+    void localhostInCapitalsIsLoopback() {
+        assertThat(read("bind.host = LOCALHOST").network().bindHost()).isEqualToIgnoringCase("localhost");
     }
 }

@@ -200,7 +200,7 @@ public final class ChatCommand implements Callable<Integer> {
         try {
             BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                node.type(Input.parse(line));
+                node.type(Input.parse(line.startsWith("\ufeff") ? line.substring(1) : line));
             }
         } catch (IOException e) {
             out.println("! cannot read the input any more: " + e.getMessage());

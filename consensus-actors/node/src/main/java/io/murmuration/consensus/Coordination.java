@@ -52,6 +52,7 @@ import io.murmuration.consensus.job.JobCycle;
 import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.ShutdownTask;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
@@ -463,7 +464,7 @@ public final class Coordination implements Extension {
         com.typesafe.config.Config written = system.settings().config().getConfig("murmuration.membership");
         boolean known = membership.settings().discovery().looksForOthers()
                 || !List.of().equals(written.getValue("seeds").unwrapped())
-                || !written.getString("discovery.method").equals("config")
+                || !SettingsReader.of(written).is("discovery.method", "config")
                 || settings.founders().expect() == 1;
         return known && settings.contacts().addresses().isEmpty()
                 ? membership.join()

@@ -264,7 +264,7 @@ public record CoordinationSettings(
         public Client {
             require(deadline.toMillis() >= 10, "client.deadline must be 10 ms or more, not " + deadline);
             require(
-                    candidateTtl.toMillis() >= 200 && candidateTtl.toHours() <= 24,
+                    candidateTtl.toMillis() >= 200 && isWithinDays(candidateTtl, 1),
                     "client.candidate-ttl must be from 200 ms to 24 h, not " + candidateTtl);
         }
     }
@@ -280,7 +280,7 @@ public record CoordinationSettings(
         public Autopilot {
             require(voters >= 0 && voters <= 15, "autopilot.voters must be from 0 to 15, not " + voters);
             require(
-                    absence.toMillis() >= 1_000 && absence.toDays() <= 365,
+                    absence.toMillis() >= 1_000 && isWithinDays(absence, 365),
                     "autopilot.absence must be from 1 s to 365 d, not " + absence);
         }
     }
@@ -350,7 +350,7 @@ public record CoordinationSettings(
 
         public LockHolding {
             require(
-                    sessionTtl.toMillis() >= 100 && sessionTtl.toHours() <= 24,
+                    sessionTtl.toMillis() >= 100 && isWithinDays(sessionTtl, 1),
                     "locks.session-ttl must be from 100 ms to 24 h, not " + sessionTtl);
             require(
                     warnHeldLongerThan.toMillis() >= 1,
@@ -372,7 +372,7 @@ public record CoordinationSettings(
 
         public Backups {
             require(
-                    every.isZero() || (every.toMillis() >= 1_000 && every.toDays() <= 365),
+                    every.isZero() || (every.toMillis() >= 1_000 && isWithinDays(every, 365)),
                     "backup.every must be 0, or from 1 s to 365 d, not " + every);
             require(keep >= 1 && keep <= 100_000, "backup.keep must be from 1 to 100000, not " + keep);
         }
@@ -395,7 +395,7 @@ public record CoordinationSettings(
                     lease.isZero() || (lease.toSeconds() >= 6 && lease.toDays() < 1),
                     "arbiter.lease must be 0, or at least 6 s and less than 1 d, not " + lease);
             require(
-                    !waitForVoters.isNegative() && waitForVoters.toDays() <= 365,
+                    !waitForVoters.isNegative() && isWithinDays(waitForVoters, 365),
                     "arbiter.wait-for-voters must be from 0 to 365 d, not " + waitForVoters);
         }
 
@@ -440,7 +440,7 @@ public record CoordinationSettings(
 
         public Shutdown {
             require(
-                    timeout.toMillis() >= 5_000 && timeout.toHours() <= 24,
+                    timeout.toMillis() >= 5_000 && isWithinDays(timeout, 1),
                     "shutdown.timeout must be from 5 s to 24 h, not " + timeout);
         }
     }
@@ -702,6 +702,10 @@ public record CoordinationSettings(
                         read.wholeNumber("client.max-waiting"),
                         read.onOff("client.end-sessions-on-crash")),
                 read.duration("client.candidate-ttl"));
+    }
+
+    private static boolean isWithinDays(Duration duration, int days) {
+        return duration.compareTo(Duration.ofDays(days)) <= 0;
     }
 
     private static void require(boolean holds, String message) {

@@ -10,6 +10,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.membership.HostSettings;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSettings;
+import io.murmuration.membership.SettingsReader;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -103,14 +104,15 @@ public final class Murmuration implements AutoCloseable {
             try {
                 return ActorSystem.create(Behaviors.empty(), NAME, all);
             } catch (RemoteTransportException e) {
-                throw all.getString("murmuration.host").isEmpty() ? e : unbound(all, e);
+                throw SettingsReader.of(all).text("murmuration.host").isEmpty() ? e : unbound(all, e);
             }
         });
     }
 
     private static IllegalStateException unbound(Config all, RemoteTransportException failure) {
         return new IllegalStateException(
-                "Akka's remoting cannot listen: murmuration.host = '" + all.getString("murmuration.host")
+                "Akka's remoting cannot listen: murmuration.host = '"
+                        + SettingsReader.of(all).text("murmuration.host")
                         + "' must be an address of this machine, and akka.remote.artery.canonical.port a free port or 0"
                         + " (" + failure.getMessage() + ")",
                 failure);

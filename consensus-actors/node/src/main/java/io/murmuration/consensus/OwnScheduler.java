@@ -5,6 +5,7 @@ import akka.actor.Cancellable;
 import akka.actor.SchedulerException;
 import akka.event.LoggingAdapter;
 import com.typesafe.config.Config;
+import io.murmuration.membership.SettingsReader;
 import java.io.Closeable;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.time.Duration;
@@ -46,7 +47,7 @@ final class OwnScheduler extends AbstractScheduler implements Closeable {
     private volatile boolean closed;
 
     OwnScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
-        Duration tick = config.getDuration(TICK_KEY);
+        Duration tick = SettingsReader.of(config).duration(TICK_KEY);
         if (tick.toMillis() < 1) {
             throw new IllegalArgumentException(TICK_KEY + " must be 1 ms or more: " + tick.toNanos() + " ns");
         }

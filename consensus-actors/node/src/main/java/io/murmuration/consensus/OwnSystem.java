@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
@@ -82,7 +83,7 @@ final class OwnSystem {
                 .withFallback(ConfigFactory.parseResources(RECOMMENDED))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve();
-        List<String> extensions = new ArrayList<>(all.getStringList(TYPED_EXTENSIONS));
+        List<String> extensions = new ArrayList<>(SettingsReader.of(all).texts(TYPED_EXTENSIONS));
         extensions.removeIf(name -> name.startsWith("io.murmuration."));
         return withoutUnused(all.withValue(TYPED_EXTENSIONS, ConfigValueFactory.fromIterable(extensions)));
     }
@@ -92,10 +93,10 @@ final class OwnSystem {
      * when something uses them, not at once: that would load a thousand classes.
      */
     private static Config withoutUnused(Config settings) {
-        if (!settings.getString("akka.actor.provider").equals("local")) {
+        if (!SettingsReader.of(settings).is("akka.actor.provider", "local")) {
             return settings;
         }
-        List<String> extensions = new ArrayList<>(settings.getStringList(EXTENSIONS));
+        List<String> extensions = new ArrayList<>(SettingsReader.of(settings).texts(EXTENSIONS));
         extensions.removeAll(List.of("akka.serialization.SerializationExtension$", "akka.stream.SystemMaterializer$"));
         return settings.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(extensions));
     }

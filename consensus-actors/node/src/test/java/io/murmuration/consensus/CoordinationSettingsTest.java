@@ -9,6 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CoordinationSettingsTest {
 
@@ -60,5 +61,14 @@ class CoordinationSettingsTest {
         return ConfigFactory.parseString("murmuration.consensus { storage = memory, " + settings + " }")
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shutdown.timeout = 24.9h", "locks.session-ttl = 24.9h", "autopilot.absence = 365.5d"})
+    void aFractionBeyondALimitIsRefused(String setting) {
+        Config config = ConfigFactory.parseString("murmuration.consensus { storage = memory, " + setting + " }");
+
+        assertThatThrownBy(() -> CoordinationSettings.from(ConfigFactory.load(config)))
+                .hasMessageContaining(setting.substring(0, setting.indexOf(' ')) + " must be from");
     }
 }

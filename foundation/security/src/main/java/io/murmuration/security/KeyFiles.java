@@ -94,7 +94,7 @@ final class KeyFiles {
         if (Files.size(file) > MAX_BYTES) {
             throw new IllegalArgumentException(file + " has more than " + MAX_BYTES + " bytes");
         }
-        return Files.readAllBytes(file);
+        return SavedText.bytes(file, (int) MAX_BYTES);
     }
 
     private static String text(Path file) throws IOException {

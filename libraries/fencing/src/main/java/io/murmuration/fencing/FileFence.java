@@ -217,8 +217,11 @@ public final class FileFence {
 
         private long read() throws IOException {
             try {
-                String text = Files.readString(tokenFile).strip();
-                return Long.parseLong(text);
+                // An operator may have written it, with a byte-order mark.
+                byte[] saved = Files.readAllBytes(tokenFile);
+                boolean utf16 = saved.length > 0 && (saved[0] & 0xfe) == 0xfe;
+                String text = new String(saved, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+                return Long.parseLong(text.replace("\ufeff", "").strip());
             } catch (NoSuchFileException none) {
                 return 0;
             } catch (NumberFormatException damaged) {

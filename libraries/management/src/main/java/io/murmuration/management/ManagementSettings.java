@@ -92,7 +92,7 @@ public record ManagementSettings(
                 read.onOff("any-port"),
                 read.onOff("insecure") || secured,
                 read.text("run-dir"),
-                read.text("console"),
+                read.is("console", "false") ? "off" : read.word("console"), // YAML reads off as false
                 read.texts("origins")));
     }
 }

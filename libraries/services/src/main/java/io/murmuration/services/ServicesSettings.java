@@ -187,7 +187,11 @@ public record ServicesSettings(
         Map<String, List<String>> failover = new TreeMap<>();
         try {
             for (String service : settings.getObject("failover").keySet()) {
-                failover.put(service, read.textsOrOne(ConfigUtil.joinPath("failover", service)));
+                String key = ConfigUtil.joinPath("failover", service);
+                if (service.endsWith("*") && !service.equals("*")) {
+                    throw read.bad(key, "set for a whole name, or for \"*\" alone: there are no patterns");
+                }
+                failover.put(service, read.textsOrOne(key));
             }
         } catch (ConfigException e) {
             throw read.bad("failover", "a block of service = [sites]");
@@ -198,9 +202,12 @@ public record ServicesSettings(
     private static Map<String, List<String>> scripts(SettingsReader read, Config settings) {
         Map<String, List<String>> scripts = new TreeMap<>();
         try {
-            Config block = settings.getConfig("checks.scripts");
-            for (String name : block.root().keySet()) {
-                scripts.put(name, block.getStringList("\"" + name + "\""));
+            for (String name : settings.getObject("checks.scripts").keySet()) {
+                String key = ConfigUtil.joinPath("checks", "scripts", name);
+                if (read.isText(key)) {
+                    throw read.bad("checks.scripts", "a block of name = [program, arguments]");
+                }
+                scripts.put(name, read.texts(key));
             }
         } catch (ConfigException e) {
             throw read.bad("checks.scripts", "a block of name = [program, arguments]");

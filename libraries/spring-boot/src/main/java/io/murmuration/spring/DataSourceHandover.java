@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import io.murmuration.arbiter.jdbc.ArbiterDataSource;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.membership.SettingsReader;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -21,7 +22,7 @@ final class DataSourceHandover {
         Config config = system.settings().config();
         // Without the module, the node says what to add.
         if (config.hasPath(URL)
-                && config.getString(URL).equals(Arbiters.DATA_SOURCE)
+                && SettingsReader.of(config).text(URL).equals(Arbiters.DATA_SOURCE)
                 && ClassUtils.isPresent(
                         "io.murmuration.arbiter.jdbc.ArbiterDataSource", DataSourceHandover.class.getClassLoader())) {
             NamedBeanHolder<DataSource> source = dataSource(beans);

@@ -4,6 +4,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Murmuration;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.services.Services;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
     NodeLifecycle(ActorSystem<?> system, Duration patience) {
         this.system = system;
         this.patience = patience;
-        if (system.settings().config().getBoolean(HOOK)) {
+        if (SettingsReader.of(system.settings().config()).onOff(HOOK)) {
             LOG.warn("the actor system ends at the same time as the application, not after it: set {} = off", HOOK);
         }
     }

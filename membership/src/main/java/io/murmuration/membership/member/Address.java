@@ -63,7 +63,7 @@ public record Address(String host, int port) implements Comparable<Address> {
      * look-up count, so the answer never changes.
      */
     public static boolean isLoopback(String host) {
-        return host.equals("localhost")
+        return host.equalsIgnoreCase("localhost")
                 || host.equals("::1")
                 || host.equals("0:0:0:0:0:0:0:1")
                 || host.matches("127(\\.\\d{1,3}){3}");

@@ -34,9 +34,7 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
     static ZooKeeperSettings from(Config application) {
         SettingsReader read = new SettingsReader(ROOT, SettingsReader.block(application, ROOT));
         read.refuseUnknown(KEYS);
-        if (read.onOff("enabled")
-                && application.hasPath(ROLE)
-                && application.getString(ROLE).equals("client")) {
+        if (read.onOff("enabled") && SettingsReader.of(application).is(ROLE, "client")) {
             throw read.bad("enabled", "off: " + NEEDS_REPLICA);
         }
         String host =
@@ -71,10 +69,13 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
         if (connections < 1) {
             throw read.bad("max-connections", "at least 1");
         }
-        String superDigest = read.text("super-digest");
-        if (!superDigest.isEmpty() && !new Identity(Identity.DIGEST, superDigest).isValid()) {
+        String superDigest = read.text("super-digest").strip();
+        if (!superDigest.isEmpty()
+                && !(new Identity(Identity.DIGEST, superDigest).isValid()
+                        && superDigest.matches(".*:[A-Za-z0-9+/]{27}="))) {
             // The value is left out: it may be a password.
-            throw new IllegalArgumentException(ROOT + ".super-digest must be empty, or a name, a colon and a hash");
+            throw new IllegalArgumentException(ROOT + ".super-digest must be empty, or a name, a colon and a hash:"
+                    + " not the password, but the SHA-1 of NAME:PASSWORD in Base64, which has 28 characters");
         }
         return new ServerSettings(
                 (int) least.toMillis(),

@@ -2,6 +2,7 @@ package io.murmuration.agent;
 
 import io.murmuration.agent.cli.Murmuration;
 import io.murmuration.membership.AkkaManifests;
+import java.io.IOException;
 import java.security.Security;
 import picocli.CommandLine;
 
@@ -27,9 +28,18 @@ public final class AgentMain {
         CommandLine line = Murmuration.commandLine(args, further);
         properties.join();
         AkkaManifests.use();
-        int exitCode = line.execute(args);
+        int exitCode = execute(line, args);
         System.out.flush();
         System.exit(exitCode);
+    }
+
+    private static int execute(CommandLine line, String[] args) {
+        try {
+            return line.setExpandAtFiles(false).execute(ArgumentFiles.expand(args));
+        } catch (IOException e) {
+            line.getErr().println("murmuration: " + e.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import akka.dispatch.DispatcherPrerequisites;
 import akka.dispatch.ExecutorServiceConfigurator;
 import akka.dispatch.ExecutorServiceFactory;
 import com.typesafe.config.Config;
+import io.murmuration.membership.SettingsReader;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -27,7 +28,7 @@ public final class EventLoopConfigurator extends ExecutorServiceConfigurator {
     /** Called by Akka, with the configuration of the dispatcher. */
     public EventLoopConfigurator(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
-        this.spinNanos = config.hasPath(SPIN) ? config.getDuration(SPIN).toNanos() : 0;
+        this.spinNanos = config.hasPath(SPIN) ? SettingsReader.of(config).duration(SPIN).toNanos() : 0;
     }
 
     @Override

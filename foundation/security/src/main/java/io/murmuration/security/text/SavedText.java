@@ -1,15 +1,21 @@
 package io.murmuration.security.text;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Decodes text in UTF-8 or UTF-16, with or without a byte-order mark, in every locale. Text in any
- * other encoding is refused, as a wrong guess would change names and values.
+ * Reads all files and input that people write. It decodes text in UTF-8 or UTF-16, with or without
+ * a byte-order mark, in every locale. Text in any other encoding is refused, as a wrong guess would
+ * change names and values.
  */
 public final class SavedText {
 
@@ -21,6 +27,44 @@ public final class SavedText {
     private static final char MARK = '\ufeff';
 
     private SavedText() {}
+
+    /**
+     * Returns the text of a file as {@link #of(byte[])} does.
+     *
+     * @throws IOException also if it has more than {@code most} bytes, or another encoding
+     */
+    public static String read(Path file, int most) throws IOException {
+        try {
+            return of(bytes(file, most));
+        } catch (IllegalArgumentException otherEncoding) {
+            throw new IOException(otherEncoding.getMessage(), otherEncoding);
+        }
+    }
+
+    /**
+     * Returns the bytes of a file, which may be endless.
+     *
+     * @throws IOException also if it has more than {@code most} bytes
+     */
+    public static byte[] bytes(Path file, int most) throws IOException {
+        byte[] bytes = firstBytes(file, most + 1);
+        if (bytes.length > most) {
+            throw new FileSystemException(file.toString(), null, "it has more than " + most + " bytes, the limit");
+        }
+        return bytes;
+    }
+
+    /** Returns up to {@code most} bytes of a file. */
+    public static byte[] firstBytes(Path file, int most) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(most);
+        }
+    }
+
+    /** Returns up to {@code most} bytes of the standard input. */
+    public static byte[] input(int most) throws IOException {
+        return System.in.readNBytes(most);
+    }
 
     /**
      * Returns the text without a byte-order mark, with {@code \n} for every line end, also for

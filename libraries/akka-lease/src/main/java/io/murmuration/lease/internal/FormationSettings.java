@@ -27,7 +27,7 @@ record FormationSettings(boolean enabled, boolean recordOnly, Duration foundingD
         }
         boolean enabled = reader.onOff("enabled");
         boolean recordOnly = reader.onOff("record-only");
-        if (enabled && config.getBoolean(UNTRUSTED)) {
+        if (enabled && SettingsReader.of(config).onOff(UNTRUSTED)) {
             throw new IllegalArgumentException(ROOT + " cannot work with " + UNTRUSTED
                     + " = on, which keeps nodes from joining:"
                     + " do not include murmuration-artery.conf, or set it to off");

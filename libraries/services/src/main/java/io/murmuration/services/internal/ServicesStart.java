@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.services.Services;
 import io.murmuration.services.ServicesSettings;
 
@@ -30,7 +31,7 @@ public final class ServicesStart implements Extension {
         @Override
         public ServicesStart createExtension(ActorSystem<?> system) {
             Config settings = system.settings().config().getConfig(ServicesSettings.ROOT);
-            boolean dns = settings.getBoolean("dns.enabled");
+            boolean dns = new SettingsReader(ServicesSettings.ROOT, settings).onOff("dns.enabled");
             if (dns || !settings.getObject("instances").isEmpty()) {
                 Services services = Services.get(system);
                 services.registerDefined();

@@ -7,7 +7,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -84,7 +83,7 @@ final class TlsProbe {
     }
 
     private static TrustManager[] trusting(String file) throws IOException, GeneralSecurityException {
-        byte[] saved = Files.readAllBytes(Path.of(file));
+        byte[] saved = SavedText.bytes(Path.of(file), 16 << 20);
         String text = SavedText.orLatin1(saved);
         // Without blocks it may be the binary form DER.
         byte[] bytes = text.contains("-----BEGIN") ? text.getBytes(StandardCharsets.UTF_8) : saved;

@@ -8,6 +8,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.member.Address;
+import io.murmuration.security.text.ShownText;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
@@ -19,6 +20,8 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of one link. {@code reference.conf} explains each value.
@@ -40,6 +43,7 @@ public record LinkSettings(
     /** The prefixes of the toolkit's own keys: locks, users, tokens, copies and the like. */
     public static final List<Bytes> INTERNAL = List.of(Bytes.of("/_"), Bytes.of("murmuration/"));
 
+    private static final Logger LOG = LoggerFactory.getLogger(LinkSettings.class);
     private static final int MOST_SITES = 32;
     private static final int MOST_RANGES = 1_000;
 
@@ -106,12 +110,17 @@ public record LinkSettings(
 
     private static List<KeyRange> ranges(String root, SettingsReader read) {
         SortedSet<Bytes> services = new TreeSet<>();
-        for (String service : read.textsOrOne("services")) {
+        for (String service : services(root, read)) {
             explained(root + ".services", () -> ServiceDefinition.checkedName(service));
             services.add(InstanceCodec.prefix(service.equals("*") ? "" : service));
         }
         SortedSet<Bytes> prefixes = new TreeSet<>();
-        read.texts("prefixes").forEach(prefix -> prefixes.add(Bytes.of(prefix)));
+        for (String prefix : read.texts("prefixes")) {
+            if (prefix.endsWith("*")) {
+                throw read.bad("prefixes", "without * at the end: a prefix is no pattern, and [\"\"] means all keys");
+            }
+            prefixes.add(Bytes.of(prefix));
+        }
         if (prefixes.stream().anyMatch(prefix -> INTERNAL.stream().anyMatch(prefix::startsWith))) {
             throw read.bad("prefixes", "without /_ and murmuration/, as the toolkit's own keys are never copied");
         }
@@ -131,6 +140,41 @@ public record LinkSettings(
             ranges.add(rest);
         }
         return List.copyOf(ranges);
+    }
+
+    /**
+     * Returns the names of the services. A name may have blanks and commas, which also separate
+     * names in one text. Where both may be meant, both are copied.
+     */
+    private static SortedSet<String> services(String root, SettingsReader read) {
+        SortedSet<String> names = new TreeSet<>();
+        for (String written : read.texts("services")) {
+            List<String> parts = List.of(written.strip().split("[,;\\s]+", -1));
+            if (parts.size() > 1 && (read.isText("services") || written.matches("(?s).*[,;\\r\\n].*"))) {
+                LOG.warn(
+                        "this may be one service or several, and all are copied: key={}.services value={}"
+                                + " advice=write a list with one name in each element",
+                        root,
+                        ShownText.one(written));
+                names.addAll(parts);
+                written.lines().map(String::strip).filter(LinkSettings::isName).forEach(names::add);
+            } else {
+                names.add(written.strip());
+            }
+        }
+        names.remove("");
+        if (names.stream().anyMatch(name -> name.matches(".+\\*|\\*[^,;\\s]+"))) {
+            throw read.bad("services", "whole names, or \"*\" alone for all: there are no patterns");
+        }
+        return names;
+    }
+
+    private static boolean isName(String text) {
+        try {
+            return !ServiceDefinition.checkedName(text).endsWith("*");
+        } catch (IllegalArgumentException none) {
+            return false;
+        }
     }
 
     /** Returns the ranges of those prefixes that do not begin with another one. */

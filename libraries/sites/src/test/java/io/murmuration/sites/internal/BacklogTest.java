@@ -10,6 +10,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.command.Limits;
+import io.murmuration.services.catalog.InstanceCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,7 @@ class BacklogTest {
     void invalidSettingsAreRefusedWithTheirKeys() {
         Map.of(
                         "prefixes = [\"/_locks/\"]", "west.prefixes",
+                        "prefixes = [\"prices/*\"]", "no pattern",
                         "services = []", "must name 1 to 1000",
                         "services = [\"a/b\"]", "west.services",
                         "services = [s], addresses = []", "west.addresses",
@@ -144,5 +146,16 @@ class BacklogTest {
                 .forEach((settings, message) -> assertThatThrownBy(() -> link(settings))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining(message));
+    }
+
+    @Test
+    void theNameOfAServiceIsTakenWhole() {
+        KeyRange whole = KeyRange.prefix(InstanceCodec.prefix("order service"));
+
+        assertThat(link("services = [\"order service\"]").ranges()).containsExactly(whole);
+        assertThat(link("services = \"order service\"").ranges()).hasSize(3).contains(whole);
+        assertThat(link("services = \"a, b\"").ranges())
+                .isEqualTo(link("services = [a, b]").ranges());
+        assertThatThrownBy(() -> link("services = [\"web-*\"]")).hasMessageContaining("no patterns");
     }
 }

@@ -1,9 +1,8 @@
 package io.murmuration.agent.cli;
 
 import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.security.text.SavedText;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +20,7 @@ final class GivenInput {
     static byte[] read(@Nullable Path file, int most) {
         byte[] bytes;
         try {
-            if (file == null) {
-                bytes = System.in.readNBytes(most + 1);
-            } else {
-                try (InputStream in = Files.newInputStream(file)) {
-                    bytes = in.readNBytes(most + 1);
-                }
-            }
+            bytes = file == null ? SavedText.input(most + 1) : SavedText.firstBytes(file, most + 1);
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "cannot read " + source(file) + ": " + FileErrors.text(e), e);
         }

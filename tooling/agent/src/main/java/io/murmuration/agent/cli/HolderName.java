@@ -1,8 +1,7 @@
 package io.murmuration.agent.cli;
 
+import io.murmuration.security.text.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The name that others see of a command which holds or waits for something. */
@@ -22,7 +21,7 @@ final class HolderName {
 
     private static String host() {
         try {
-            return Files.readString(HOST, StandardCharsets.UTF_8).trim();
+            return SavedText.read(HOST, 1_024).trim();
         } catch (IOException e) {
             String windows = System.getenv("COMPUTERNAME");
             return windows == null ? "" : windows;

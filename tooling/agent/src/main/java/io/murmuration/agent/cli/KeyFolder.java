@@ -72,7 +72,7 @@ final class KeyFolder {
         if (Files.isDirectory(file) || Files.size(file) > MAX_BYTES) {
             throw new IllegalArgumentException("this is no key file");
         }
-        return SavedText.orLatin1(Files.readAllBytes(file));
+        return SavedText.orLatin1(SavedText.bytes(file, (int) MAX_BYTES));
     }
 
     Path target(String name) {

@@ -12,6 +12,7 @@ import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.management.internal.node.RunFile;
 import io.murmuration.membership.JoinRefusedException;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.discovery.ServiceRecords;
 import io.murmuration.membership.member.Address;
 import io.murmuration.security.LiveKeys;
@@ -302,12 +303,12 @@ final class NodeCommand implements Callable<Integer> {
      * Earlier releases took the usual one in any case, so a node that has it keeps it.
      */
     private @Nullable Path usualData(Path usual, Config said) {
-        String named = said.hasPath("data-dir") ? said.getString("data-dir") : "";
+        String named = said.hasPath("data-dir") ? SettingsReader.of(said).text("data-dir") : "";
         if (!Files.isDirectory(usual)) {
             boolean isSaid = !named.isEmpty()
                     || says(said, "storage", "memory")
                     || says(said, "role", "client")
-                    || (said.hasPath("transient") && said.getBoolean("transient"));
+                    || SettingsReader.of(said).isOn("transient");
             return isSaid ? null : usual;
         }
         if (!named.isEmpty()
@@ -324,7 +325,7 @@ final class NodeCommand implements Callable<Integer> {
     }
 
     private static boolean says(Config said, String key, String value) {
-        return said.hasPath(key) && said.getString(key).equals(value);
+        return SettingsReader.of(said).is(key, value);
     }
 
     private static CommandFailure refusal(ConfigException e) {

@@ -8,7 +8,6 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.security.text.SavedText;
 import java.io.Console;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,8 +103,8 @@ final class UserCommand implements Runnable {
         }
 
         private static boolean beginsWith(Path file, String text) {
-            try (InputStream in = Files.newInputStream(file)) {
-                return new String(in.readNBytes(text.length()), StandardCharsets.ISO_8859_1).equals(text);
+            try {
+                return SavedText.orLatin1(SavedText.firstBytes(file, 64 << 10)).startsWith(text);
             } catch (IOException e) {
                 return false;
             }
@@ -371,7 +370,7 @@ final class UserCommand implements Runnable {
 
     private static byte[] input(int most) {
         try {
-            return System.in.readNBytes(most);
+            return SavedText.input(most);
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.USAGE, "the password cannot be read: " + e.getMessage(), e);
         }

@@ -8,11 +8,11 @@ import io.murmuration.consensus.znode.ZnodeCodec;
 import io.murmuration.consensus.znode.ZnodePaths;
 import io.murmuration.consensus.znode.ZnodeRequest;
 import io.murmuration.management.internal.node.HostPort;
+import io.murmuration.security.text.SavedText;
 import io.murmuration.zookeeper.internal.source.SourceClient;
 import io.murmuration.zookeeper.internal.source.TreeImport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -100,9 +100,9 @@ final class ZooKeeperCommand implements Runnable {
 
         private void readDigests() {
             List<String> all = new ArrayList<>(digests);
-            System.getenv().getOrDefault(DIGEST_VARIABLE, "").lines().forEach(all::add);
+            addLines(System.getenv().getOrDefault(DIGEST_VARIABLE, ""), all);
             try {
-                all.addAll(digestFile == null ? List.of() : Files.readAllLines(digestFile));
+                addLines(digestFile == null ? "" : SavedText.read(digestFile, 1 << 20), all);
             } catch (IOException e) {
                 throw usage("--digest-file " + digestFile + " cannot be read: " + FileErrors.text(e));
             }
@@ -110,6 +110,14 @@ final class ZooKeeperCommand implements Runnable {
             if (!digests.stream().allMatch(each -> each.contains(":"))) {
                 throw usage("a password is not of the form USER:PASSWORD");
             }
+        }
+
+        /** Blanks around a line may belong to the password or not, so both forms are shown. */
+        private static void addLines(String text, List<String> all) {
+            SavedText.of(text)
+                    .lines()
+                    .filter(line -> !line.startsWith("#") || line.contains(":"))
+                    .forEach(line -> all.addAll(List.of(line, line.strip())));
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.murmuration.agent.node;
 
 import com.typesafe.config.Config;
 import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.member.Address;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.key.Keys;
@@ -33,10 +34,10 @@ final class BindErrors {
 
     /** Returns the error if Akka's remoting cannot listen. */
     static IOException remoting(Config config, RuntimeException failure) {
-        String bind = config.getString(ARTERY + "bind.hostname");
-        String host = bind.isEmpty() ? config.getString(ARTERY + "canonical.hostname") : bind;
+        String bind = text(config, ARTERY + "bind.hostname");
+        String host = bind.isEmpty() ? text(config, ARTERY + "canonical.hostname") : bind;
         String setting = Stream.of(COMMON_HOST, HOST)
-                .filter(key -> config.getString(key).equals(host.replaceAll("[\\[\\]]", "")))
+                .filter(key -> text(config, key).equals(host.replaceAll("[\\[\\]]", "")))
                 .findFirst()
                 .orElse(ARTERY + (bind.isEmpty() ? "canonical.hostname" : "bind.hostname"));
         try {
@@ -64,11 +65,11 @@ final class BindErrors {
     private static @Nullable Keys keysFor(Config config, String host) {
         LiveKeys live = SecuritySettings.from(config).keys();
         if (live == null
-                || config.getString(HOST).equals(host)
-                || !config.getString(COMMON_HOST).isEmpty()) {
+                || text(config, HOST).equals(host)
+                || !text(config, COMMON_HOST).isEmpty()) {
             return null;
         }
-        return SecuritySettings.complete(config).getString(HOST).equals(host)
+        return text(SecuritySettings.complete(config), HOST).equals(host)
                 ? live.current().keys()
                 : null;
     }
@@ -77,7 +78,7 @@ final class BindErrors {
         String address = keys.address();
         String name = keys.subject().name().isEmpty() ? "NAME" : keys.subject().name();
         int port = Address.parse(address).port();
-        return config.getString(SecuritySettings.ROOT + ".keys") + " says that this node is at " + address
+        return text(config, SecuritySettings.ROOT + ".keys") + " says that this node is at " + address
                 + ", an address that this machine does not have. If others reach it there, add --bind 0.0.0.0:"
                 + port + " --advertise " + address + " --raft 0.0.0.0:" + (port + 1)
                 + ". If it has another address, type `"
@@ -92,5 +93,9 @@ final class BindErrors {
         } catch (IOException e) {
             return false;
         }
+    }
+
+    private static String text(Config config, String key) {
+        return SettingsReader.of(config).text(key);
     }
 }

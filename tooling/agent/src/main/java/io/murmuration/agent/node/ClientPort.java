@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.management.internal.node.HostPort;
+import io.murmuration.membership.SettingsReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ record ClientPort(String name, Function<ActorSystem<?>, CompletionStage<InetSock
     }
 
     boolean isEnabled(Config config) {
-        return config.getBoolean(root() + ".enabled");
+        return SettingsReader.of(config).onOff(root() + ".enabled");
     }
 
     /** Returns the option or the setting that asks for it. */
@@ -59,7 +60,7 @@ record ClientPort(String name, Function<ActorSystem<?>, CompletionStage<InetSock
         }
         try {
             int port = start.apply(system).toCompletableFuture().join().getPort();
-            return new HostPort(config.getString(root() + ".bind.host"), port);
+            return new HostPort(SettingsReader.of(config).text(root() + ".bind.host"), port);
         } catch (CompletionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;

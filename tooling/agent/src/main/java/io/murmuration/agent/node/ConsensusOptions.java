@@ -3,6 +3,7 @@ package io.murmuration.agent.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.management.internal.node.HostPort;
+import io.murmuration.membership.SettingsReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -127,8 +128,7 @@ public record ConsensusOptions(
      * file. A log on disk is larger because its files are allocated in advance.
      */
     static Config smallInMemory(Config mine) {
-        boolean inMemory = mine.hasPath(ROOT + "storage")
-                && mine.getString(ROOT + "storage").equals("memory");
+        boolean inMemory = SettingsReader.of(mine).is(ROOT + "storage", "memory");
         return inMemory
                 ? ConfigFactory.parseString(
                         ROOT + "raft { segment-size = 4 MiB, snapshot-size = 16 MiB, kept-entries = 1000 }")
@@ -144,19 +144,20 @@ public record ConsensusOptions(
         if (backups != null && !isEnabled(known)) {
             throw new IllegalArgumentException("--backup-dir needs a store: add --transient or --data DIR");
         }
-        if (arbiter != null && !known.getBoolean(ROOT + "transient")) {
+        if (arbiter != null && !SettingsReader.of(known).onOff(ROOT + "transient")) {
             throw new IllegalArgumentException("--arbiter needs --transient: a node with a volume uses --backup-dir");
         }
-        return backups == null || known.getBoolean(ROOT + "transient")
+        return backups == null || SettingsReader.of(known).onOff(ROOT + "transient")
                 ? ConfigFactory.empty()
                 : ConfigFactory.parseString(ROOT + "backup.every = 1 hour");
     }
 
     /** Returns whether a node with this configuration takes part in consensus. */
     static boolean isEnabled(Config config) {
-        return config.getString(ROOT + "role").equals("client")
-                || config.getString(ROOT + "storage").equals("memory")
-                || config.getBoolean(ROOT + "transient")
-                || !config.getString(ROOT + "data-dir").isEmpty();
+        SettingsReader read = SettingsReader.of(config);
+        return read.is(ROOT + "role", "client")
+                || read.is(ROOT + "storage", "memory")
+                || read.onOff(ROOT + "transient")
+                || !read.text(ROOT + "data-dir").isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.membership.HostSettings;
 import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.SettingsReader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +165,7 @@ public record NodeOptions(
                 given.withFallback(ConfigFactory.defaultReferenceUnresolved()).resolve();
         Config told = SecuritySettings.complete(known);
         boolean secured = SecuritySettings.from(known).keys() != null;
-        boolean hasHost = !known.getString(HOST).isEmpty();
+        boolean hasHost = !SettingsReader.of(known).text(HOST).isEmpty();
         Config all = given.withFallback(hasHost ? ConfigFactory.empty() : arteryHosts(secured ? told : given))
                 .withFallback(secured && !hasHost ? consensusHosts(known) : ConfigFactory.empty())
                 .withFallback(secured ? ConfigFactory.parseResources(ARTERY_TLS) : ConfigFactory.empty())
@@ -190,13 +191,15 @@ public record NodeOptions(
     private static Config arteryHosts(Config given) {
         Map<String, Object> artery = new TreeMap<>();
         if (given.hasPath(ROOT + "bind.host")) {
-            String host = given.getString(ROOT + "bind.host");
+            String host = SettingsReader.of(given).text(ROOT + "bind.host");
             artery.put("akka.remote.artery.bind.hostname", host);
             artery.put("akka.remote.artery.canonical.hostname", host);
         }
         if (given.hasPath(ROOT + "advertise.host")
-                && !given.getString(ROOT + "advertise.host").isEmpty()) {
-            artery.put("akka.remote.artery.canonical.hostname", given.getString(ROOT + "advertise.host"));
+                && !SettingsReader.of(given).text(ROOT + "advertise.host").isEmpty()) {
+            artery.put(
+                    "akka.remote.artery.canonical.hostname",
+                    SettingsReader.of(given).text(ROOT + "advertise.host"));
         }
         return ConfigFactory.parseMap(artery, "the hosts of membership");
     }
@@ -212,7 +215,7 @@ public record NodeOptions(
             if (free) {
                 hosts.put(CONSENSUS + "bind.host", bind.host());
             }
-            boolean everywhere = free || WILDCARDS.contains(known.getString(CONSENSUS + "bind.host"));
+            boolean everywhere = free || WILDCARDS.contains(SettingsReader.of(known).text(CONSENSUS + "bind.host"));
             if (advertise != null && everywhere && isDefault(known, "advertise.host")) {
                 hosts.put(CONSENSUS + "advertise.host", advertise.host());
             }

@@ -19,6 +19,7 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipListener;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.SecuritySettings;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
@@ -173,7 +174,7 @@ public final class NodeProcess {
             throw new IllegalArgumentException(
                     "--etcd needs a store: add --data DIR, --memory, --transient or --client");
         }
-        if (config.hasPath(enabled) && config.getBoolean(enabled) && !EtcdEndpoint.isOnClassPath()) {
+        if (SettingsReader.of(config).isOn(enabled) && !EtcdEndpoint.isOnClassPath()) {
             throw new IllegalArgumentException(enabled + " is for applications: give this node --etcd HOST:PORT");
         }
     }

@@ -15,7 +15,6 @@ import com.typesafe.config.ConfigValue;
 import io.murmuration.security.text.SavedText;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -91,18 +90,12 @@ final class SettingsFile {
     }
 
     private static String text(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            if (bytes.length > MAX_BYTES) {
-                throw new IOException("it has more than " + MAX_BYTES + " bytes, the limit");
-            }
-            return SavedText.of(bytes);
-        } catch (IllegalArgumentException e) {
-            throw unreadable(file, String.valueOf(e.getMessage()), e);
+        try {
+            return SavedText.read(file, MAX_BYTES);
         } catch (NoSuchFileException e) {
             throw unreadable(file, "there is no such file", e);
         } catch (IOException e) {
-            throw unreadable(file, String.valueOf(e.getMessage()), e);
+            throw unreadable(file, String.valueOf(e.getMessage()).replace(file + ": ", ""), e);
         }
     }
 
@@ -115,7 +108,7 @@ final class SettingsFile {
         if (name.endsWith(".json")) {
             return ConfigSyntax.JSON;
         }
-        return name.endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
+        return name.toLowerCase(Locale.ROOT).endsWith(".properties") ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF;
     }
 
     /**
@@ -147,7 +140,7 @@ final class SettingsFile {
                     : found.orElse(ConfigFactory.empty()).root();
         }
 
-        /** Reads the file of this name, or the files of this name with a known extension. */
+        /** Reads the files of this name with a known extension, or else the file of this name. */
         private static Optional<Config> find(String name) {
             List<String> names = ENDINGS.stream().anyMatch(name::endsWith)
                     ? List.of(name)
@@ -156,7 +149,8 @@ final class SettingsFile {
                     .map(Path::of)
                     .filter(Files::exists)
                     .map(SettingsFile::read)
-                    .reduce(Config::withFallback);
+                    .reduce(Config::withFallback)
+                    .or(() -> Optional.of(Path.of(name)).filter(Files::isRegularFile).map(SettingsFile::read));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.murmuration.agent.node;
 
 import com.typesafe.config.Config;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.zookeeper.ZooKeeperPort;
 
 /** The port at which a node answers ZooKeeper's protocol. */
@@ -22,7 +23,7 @@ final class ZooKeeperEndpoint {
         }
         String needs = PORT.askedBy(byOption) + " needs a replica of the store";
         String options = "--data DIR, --memory or --transient";
-        if (config.getString("murmuration.consensus.role").equals("client")) {
+        if (SettingsReader.of(config).is("murmuration.consensus.role", "client")) {
             throw new IllegalArgumentException(needs + ", and a client has none: replace --client with " + options);
         } else if (!ConsensusOptions.isEnabled(config)) {
             throw new IllegalArgumentException(needs + ": add " + options);

@@ -22,7 +22,7 @@ public final class AsideConfigurator extends ExecutorServiceConfigurator {
     /** Called by Akka for the dispatcher with this configuration. */
     public AsideConfigurator(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
-        lane = Lane.of(prerequisites.settings().config().getLong(Lane.KEY));
+        lane = Lane.of(prerequisites.settings().config());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.murmuration.testkit.cluster;
 
+import com.typesafe.config.Config;
+import io.murmuration.membership.SettingsReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +51,8 @@ final class Lane implements Executor {
         return lane;
     }
 
-    static Lane of(long number) {
+    static Lane of(Config settings) {
+        long number = Long.parseLong(SettingsReader.of(settings).text(KEY));
         Lane lane = OPEN.get(number);
         if (lane == null) {
             throw new IllegalStateException("lane " + number + " is closed: do not set " + KEY + ", Cluster does");

@@ -18,7 +18,7 @@ public final class LaneConfigurator extends ExecutorServiceConfigurator {
     /** Called by Akka for the dispatcher with this configuration. */
     public LaneConfigurator(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
-        lane = Lane.of(prerequisites.settings().config().getLong(Lane.KEY));
+        lane = Lane.of(prerequisites.settings().config());
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class LaneScheduler extends AbstractScheduler implements Closeable 
 
     /** Creates the scheduler of the actor system with this configuration. */
     public LaneScheduler(Config config, LoggingAdapter log, ThreadFactory threadFactory) {
-        lane = Lane.of(config.getLong(Lane.KEY));
+        lane = Lane.of(config);
     }
 
     // The deprecation is for callers. Akka's own scheduleAtFixedRate still calls this method.

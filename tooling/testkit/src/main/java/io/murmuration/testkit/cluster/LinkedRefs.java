@@ -23,7 +23,7 @@ public final class LinkedRefs extends LocalActorRefProvider {
     /** Creates the provider of the actor system with these settings. */
     public LinkedRefs(String system, ActorSystem.Settings settings, EventStream events, DynamicAccess access) {
         super(system, settings, events, access);
-        lane = Lane.of(settings.config().getLong(Lane.KEY));
+        lane = Lane.of(settings.config());
         own = addressOf(lane.node);
     }
 

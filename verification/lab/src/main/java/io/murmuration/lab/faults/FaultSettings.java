@@ -21,7 +21,7 @@ public record FaultSettings(int nodes, Duration duration, long seed, Set<FaultKi
         if (nodes != 3 && nodes != 5) {
             throw new IllegalArgumentException("the number of nodes must be 3 or 5, not " + nodes);
         }
-        if (duration.toSeconds() < 5 || duration.toHours() > 24) {
+        if (duration.toSeconds() < 5 || duration.compareTo(Duration.ofHours(24)) > 0) {
             throw new IllegalArgumentException("the duration must be from 5 s to 24 h, not " + duration);
         }
         if (kinds.isEmpty()) {

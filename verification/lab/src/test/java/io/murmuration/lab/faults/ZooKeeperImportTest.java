@@ -14,6 +14,7 @@ import io.murmuration.zookeeper.internal.source.TreeImport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,8 +73,9 @@ class ZooKeeperImportTest {
         assertThat(importAs("bob", "--from", from).err()).contains("needs role root");
         noticesChangesAndAStoreThatIsTooSmall();
 
-        String file =
-                Files.writeString(folder.resolve("digests"), PASSWORD + "\n").toString();
+        String saved = "\ufeff" + PASSWORD + " \r\n# of the old servers\r\n";
+        String file = Files.writeString(folder.resolve("digests"), saved, StandardCharsets.UTF_16LE)
+                .toString();
         Result done = importAs("admin", "--from", from, "--digest-file", file);
 
         assertThat(done.out()).as(done.err()).startsWith("imported 1208 znodes");

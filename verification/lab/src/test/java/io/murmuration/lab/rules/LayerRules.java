@@ -104,6 +104,15 @@ final class LayerRules {
                     TOP + "security.text")
             .and(not(nameMatching(WORLDLY))));
 
+    private static final DescribedPredicate<JavaClass> PRODUCT = not(
+                    resideInAnyPackage(TOP + "lab..", TOP + "benchmarks..", TOP + "testreport.."))
+            .as("belong to the product");
+
+    /** These read what programs or the kernel have written, or may not use {@code SavedText}. */
+    private static final String OTHER_READERS = ".*\\.(SavedText"
+            + "|Backup|BackupCommand|BackupFolder|DiskCache|FolderArbiter|RecordPart|RunDirectory|SyncedFile"
+            + "|LockFile|MetricsPage|ProgramFile|FileFence|ChatCommand)(\\$.*)?";
+
     private LayerRules() {}
 
     /** Returns the libraries and these modules. */
@@ -128,6 +137,8 @@ final class LayerRules {
         rules.add(actorsAreNotPublic());
         rules.add(wireMessagesAreValues());
         rules.add(librariesLeaveTheLogToTheirUser());
+        rules.add(oneClassReadsSettings());
+        rules.add(oneClassReadsTextFiles());
         return List.copyOf(rules);
     }
 
@@ -283,6 +294,41 @@ final class LayerRules {
                 .resideInAnyPackage("ch.qos.logback..", "java.util.logging..", "org.apache.logging..")
                 .because("libraries log through slf4j-api only")
                 .allowEmptyShould(true);
+    }
+
+    static ArchRule oneClassReadsSettings() {
+        String converting = "get(Int|Long|Double|Number|Boolean|String|Enum|Duration|Period|Temporal|Bytes|MemorySize"
+                + "|Milliseconds|Nanoseconds|AnyRef)(List)?";
+        return noClasses()
+                .that(PRODUCT.and(not(nameMatching(TOP + "membership.SettingsReader"))))
+                .should()
+                .accessTargetWhere(describe(
+                        "reads a value of Config",
+                        access -> access.getTargetOwner().getName().equals("com.typesafe.config.Config")
+                                && access.getName().matches(converting)))
+                .because("Config cuts numbers, and knows fewer forms: use SettingsReader")
+                .allowEmptyShould(true);
+    }
+
+    static ArchRule oneClassReadsTextFiles() {
+        return noClasses()
+                .that(PRODUCT.and(not(nameMatching(OTHER_READERS))))
+                .should()
+                .accessTargetWhere(describe("reads a file or the standard input", LayerRules::readsFile))
+                .because("people save files with byte-order marks and in UTF-16: use SavedText")
+                .allowEmptyShould(true);
+    }
+
+    private static boolean readsFile(JavaAccess<?> access) {
+        String member = access.getName();
+        return switch (access.getTargetOwner().getName()) {
+            case "java.nio.file.Files" -> member.matches("read(String|All.*)|lines|new(BufferedReader|InputStream)");
+            case "java.io.FileReader", "java.io.FileInputStream", "java.util.Scanner" -> member.equals("<init>");
+            case "java.lang.System" -> member.equals("in");
+            case "java.util.Properties" -> access.getTarget().getFullName().endsWith("load(java.io.InputStream)");
+            case "com.typesafe.config.ConfigFactory" -> member.matches("parse(File.*|URL)");
+            default -> false;
+        };
     }
 
     private static boolean isUncertain(JavaAccess<?> access) {

@@ -203,6 +203,23 @@ class LayersTest {
                 "package io.murmuration.membership; class Loud { ch.qos.logback.classic.Logger log; }");
     }
 
+    @Test
+    void aSecondReaderOfSettingsIsFound() {
+        caught(
+                LayerRules.oneClassReadsSettings(),
+                "package io.murmuration.consul; class Cut { int f(com.typesafe.config.Config c) {"
+                        + " return c.getInt(\"port\"); } }");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java.nio.file.Files.readAllLines(file)", "System.in"})
+    void aSecondReaderOfTextIsFound(String read) {
+        caught(
+                LayerRules.oneClassReadsTextFiles(),
+                "package io.murmuration.agent; class Raw { Object f(java.nio.file.Path file) throws Exception {"
+                        + " return " + read + "; } }");
+    }
+
     private static String pure(String member) {
         return "package io.murmuration.gossip.rumour; class Plant { " + member + " }";
     }

@@ -6,6 +6,7 @@ import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.raft.SnapshotSender;
 import io.murmuration.consensus.transport.SocketSettings;
 import io.murmuration.consensus.watch.WatchLimits;
+import io.murmuration.membership.SettingsReader;
 
 /**
  * How a node divides the heap that it may take. Each part bounds what it keeps by its share. {@code
@@ -34,10 +35,9 @@ public record HeapShares(long processBytes, long setBytes, boolean isTransient) 
 
     /** Returns the shares in this process, also for a node that takes no part in consensus. */
     public static HeapShares of(Config application) {
-        Config own = application.getConfig(CoordinationSettings.ROOT);
-        return of(
-                own.getBytes("heap"),
-                own.getBoolean("transient") && own.getString("role").equals("voter"));
+        String root = CoordinationSettings.ROOT;
+        SettingsReader read = new SettingsReader(root, SettingsReader.block(application, root));
+        return of(read.bytes("heap"), read.onOff("transient") && read.is("role", "voter"));
     }
 
     /** Returns the heap that the node may take. */

@@ -11,6 +11,7 @@ import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.worker.EntityMessage.Outgoing;
 import io.murmuration.consensus.internal.worker.EntityMessage.Packed;
 import io.murmuration.consensus.internal.worker.EntityMessage.Plain;
+import io.murmuration.membership.SettingsReader;
 import java.util.Objects;
 
 /** Calls the serializers of the application. Whatever they throw fails only their message. */
@@ -53,7 +54,7 @@ final class Packing {
     Packing(ActorSystem<?> system) {
         config = system.settings().config();
         serialization = SerializationExtension.get(system);
-        maxBytes = (int) (config.getBytes(FRAME) - HEADER_BYTES);
+        maxBytes = (int) (SettingsReader.of(config).bytes(FRAME) - HEADER_BYTES);
     }
 
     int frameBytes() {
@@ -84,7 +85,7 @@ final class Packing {
 
     String tooLarge(Object message) {
         return "a " + message.getClass().getName() + " is too large for Akka to send to another node (" + FRAME + " = "
-                + config.getString(FRAME) + "): split it, or raise that setting on every node";
+                + SettingsReader.of(config).text(FRAME) + "): split it, or raise that setting on every node";
     }
 
     /** Returns the application's message. */

@@ -10,6 +10,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
 import akka.remote.RemoteActorRef;
 import akka.remote.artery.Association;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.internal.actor.DirectRef;
 import java.util.function.Consumer;
@@ -90,7 +91,8 @@ final class Places {
      */
     static ActorRef<Object> resolve(ActorSystem<?> system, String place) {
         InternalActorRef ref = (InternalActorRef) provider(system).resolveActorRef(place);
-        if (ref instanceof RemoteActorRef remote && system.settings().config().getBoolean(UNTRUSTED)) {
+        if (ref instanceof RemoteActorRef remote
+                && SettingsReader.of(system.settings().config()).onOff(UNTRUSTED)) {
             remote.cachedSendQueueIndex_$eq(Association.ControlQueueIndex());
         }
         return Adapter.toTyped(ref);

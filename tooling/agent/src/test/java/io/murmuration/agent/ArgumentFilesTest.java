@@ -1,0 +1,24 @@
+package io.murmuration.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ArgumentFilesTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void aFileOfWindowsGivesItsArguments(String encoding, @TempDir Path folder) throws IOException {
+        Path file = folder.resolve("arguments");
+        Files.writeString(file, "\ufeffkv put # a comment\r\n'größe 中' @@a\r\n", Charset.forName(encoding));
+
+        assertThat(ArgumentFiles.expand("@" + file, "@no-such-file", "@"))
+                .containsExactly("kv", "put", "größe 中", "@a", "@no-such-file", "@");
+    }
+}
