@@ -75,7 +75,7 @@
             <id>settings-for-editors</id><phase>process-classes</phase><goals><goal>java</goal></goals>
             <configuration>
               <mainClass>io.murmuration.spring.SettingsMetadata</mainClass>
-              <arguments><argument>${project.build.outputDirectory}</argument></arguments>
+              <arguments><argument>${project.build.outputDirectory}</argument><argument>${project.basedir}/../..</argument></arguments>
             </configuration>
           </execution>
         </executions>

@@ -1,11 +1,13 @@
 package io.murmuration.spring;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
+import io.murmuration.security.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,14 +25,24 @@ final class SettingsMetadata {
 
     private SettingsMetadata() {}
 
-    /** Writes the file into the folder of the classes, which is the only argument. */
+    /** Writes the file. The arguments are the folder of the classes and the root of the project. */
     public static void main(String[] arguments) throws IOException {
         Path file = Path.of(arguments[0], "META-INF", "spring-configuration-metadata.json");
         Files.createDirectories(file.getParent());
-        Files.writeString(file, json());
+        Files.writeString(file, json(Path.of(arguments[1])));
     }
 
-    static String json() {
+    /** Returns the defaults, with those of the libraries on which this module does not depend. */
+    private static Config reference(Path project) throws IOException {
+        Config all = ConfigFactory.defaultReference(SettingsMetadata.class.getClassLoader());
+        for (String module : List.of("ports/consul", "ports/etcd", "libraries/sites")) {
+            Path file = project.resolve(module).resolve("src/main/resources/reference.conf");
+            all = all.withFallback(ConfigFactory.parseString(SavedText.read(file, 1 << 20)));
+        }
+        return all.resolve();
+    }
+
+    static String json(Path project) throws IOException {
         List<Map<String, Object>> properties = new ArrayList<>();
         properties.add(property(
                 SpringSettings.OWN + "." + SpringSettings.ENABLED,
@@ -53,9 +65,7 @@ final class SettingsMetadata {
                 "java.lang.Boolean",
                 "Whether the node is part of the health of the application.",
                 true));
-        SpringSettings.known(ConfigFactory.defaultReference(SettingsMetadata.class.getClassLoader())
-                        .getConfig(SpringSettings.ROOT)
-                        .root())
+        SpringSettings.known(reference(project).getConfig(SpringSettings.ROOT).root())
                 .forEach((key, value) -> properties.add(property(
                         SpringSettings.ROOT + "." + key,
                         type(value),

@@ -9,19 +9,23 @@ import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.internal.variant.Variant;
+import io.murmuration.security.text.SavedText;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -31,17 +35,21 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginProvider;
 import org.springframework.boot.origin.PropertySourceOrigin;
+import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.io.Resource;
 
 /**
  * The properties {@code murmuration.*} of a Spring application as settings of the libraries. The
- * keys are those of {@code reference.conf}, with Spring's relaxed names. Other properties are
- * passed on as they are, and the libraries refuse them. Other environment variables are ignored, as
- * Kubernetes sets some for each service.
+ * keys are those of {@code reference.conf} and of {@link NamedSettings}, with Spring's relaxed
+ * names. Other properties are passed on as they are, and the libraries refuse them. Other
+ * environment variables are ignored, as Kubernetes sets some for each service.
  *
  * <p>The properties {@code akka.*} are passed on in the same way. Akka refuses no unknown keys.
  */
@@ -66,6 +74,8 @@ final class SpringSettings {
 
     /** An element of a name: what stands in brackets, or between dots. */
     private static final Pattern ELEMENT = Pattern.compile("\\[([^]]*)]|[^.\\[]+");
+
+    private static final Pattern DECIMAL = Pattern.compile("\\d+\\.\\d+");
 
     private static final String PROFILE = "membership.profiles.lan.";
 
@@ -243,26 +253,58 @@ final class SpringSettings {
 
     private ConfigValue value(String key, ConfigurationProperty property, ConfigValue usual) {
         Object value = plain(key, property);
-        if (usual.valueType() == ConfigValueType.LIST && value instanceof String text) {
-            return ConfigValueFactory.fromIterable(Stream.of(text.split(",", -1))
-                    .map(String::strip)
-                    .filter(each -> !each.isEmpty())
-                    .toList());
+        if (usual.valueType() == ConfigValueType.LIST) {
+            return ConfigValueFactory.fromIterable(split(value));
+        } else if (usual.valueType() == ConfigValueType.NUMBER && value instanceof Double number) {
+            return ConfigValueFactory.fromAnyRef(asWritten(number, property.getOrigin()));
         }
         return ConfigValueFactory.fromAnyRef(isDuration(usual) ? duration(value) : value);
     }
 
-    static boolean isDuration(ConfigValue usual) {
-        return usual.valueType() == ConfigValueType.STRING
-                && String.valueOf(usual.unwrapped()).matches("\\d+ ?(ns|us|ms|s|m|h|d|minutes?|hours?|days?)");
+    private static List<String> split(Object list) {
+        return Stream.of(list.toString().split(",", -1))
+                .map(String::strip)
+                .filter(each -> !each.isEmpty())
+                .toList();
     }
 
-    /** Spring also takes durations of ISO 8601, such as PT5S. */
-    private static Object duration(Object value) {
+    /** YAML reads {@code 10.000} as ten. Only the file shows that ten thousand may be meant. */
+    private static Object asWritten(Double number, @Nullable Origin origin) {
+        Origin inner = origin instanceof OriginProvider wrapper ? wrapper.getOrigin() : origin;
+        if (!(inner instanceof TextResourceOrigin place)) {
+            return number;
+        }
+        Resource file = place.getResource();
+        TextResourceOrigin.Location at = place.getLocation();
+        if (file == null || at == null) {
+            return number;
+        }
         try {
-            return value instanceof String text && text.startsWith("P")
-                    ? Duration.parse(text).toNanos() + " ns"
-                    : value;
+            String line = SavedText.orLatin1(file.getContentAsByteArray())
+                    .lines()
+                    .skip(at.getLine())
+                    .findFirst()
+                    .orElse("");
+            Matcher written = DECIMAL.matcher(line).region(Math.min(at.getColumn(), line.length()), line.length());
+            return written.lookingAt() && number.equals(Double.valueOf(written.group())) ? written.group() : number;
+        } catch (IOException gone) {
+            return number;
+        }
+    }
+
+    static boolean isDuration(ConfigValue usual) {
+        return usual.valueType() == ConfigValueType.STRING
+                && String.valueOf(usual.unwrapped()).matches("\\d+ ?(ns|us|ms|s|m|h|d|millis|seconds?|minutes?|hours?|days?)");
+    }
+
+    /** Spring also takes durations of ISO 8601, such as PT5S, and units in capitals. */
+    private static Object duration(Object value) {
+        if (!(value instanceof String written)) {
+            return value;
+        }
+        String text = written.strip().toLowerCase(Locale.ROOT);
+        try {
+            return text.startsWith("p") ? Duration.parse(text).toNanos() + " ns" : text;
         } catch (DateTimeParseException | ArithmeticException e) {
             return value;
         }
@@ -306,66 +348,88 @@ final class SpringSettings {
         }
     }
 
-    /** Returns what stands in open blocks, such as tags, and what is no setting. */
+    /** Returns what stands in open blocks, such as links and tags, and what is no setting. */
     private Map<String, Object> others() {
-        ConfigurationPropertyName root = ConfigurationPropertyName.of(ROOT);
-        ConfigurationPropertyName own = ConfigurationPropertyName.of(OWN);
+        NamedSettings named = new NamedSettings(known.keySet().stream()
+                .filter(key -> key.startsWith(PROFILE))
+                .map(key -> key.substring(PROFILE.length()))
+                .toList());
+        List<Written> properties = written();
+        properties.stream().filter(each -> !each.isVariable()).forEach(each -> named.find(each.elements(), false));
         Map<String, Object> all = new TreeMap<>();
-        for (ConfigurationPropertySource source : sources) {
-            if (source instanceof IterableConfigurationPropertySource names) {
-                boolean variables = isOfEnvironment(source);
-                @Nullable
-                EnumerablePropertySource<?> written =
-                        !variables && source.getUnderlyingSource() instanceof EnumerablePropertySource<?> file
-                                ? file
-                                : null;
-                if (written != null) {
-                    putTexts(all, written);
+        Map<List<String>, PropertySource<?>> owners = new HashMap<>();
+        for (Written each : properties) {
+            NamedSettings.Found found = named.find(each.elements(), each.isVariable());
+            if (found == null) {
+                if (isOther(each)) {
+                    List<String> path = new ArrayList<>(each.elements());
+                    path.set(0, ROOT);
+                    all.putIfAbsent(ConfigUtil.joinPath(path), plain(String.join(".", path), each.property()));
                 }
-                names.stream()
-                        .filter(name -> root.isAncestorOf(name) && !own.equals(name) && !own.isAncestorOf(name))
-                        .filter(name -> written == null || !isText(name, written))
-                        .filter(name -> isOther(name, variables))
-                        .forEach(name -> put(all, name, source));
+            } else if (owners.getOrDefault(found.path(), each.source()).equals(each.source())) {
+                if (found.kind() == NamedSettings.Kind.LIST || found.below().isEmpty()) {
+                    owners.put(found.path(), each.source());
+                }
+                putNamed(all, found, each);
             }
         }
         return all;
     }
 
+    private void putNamed(Map<String, Object> all, NamedSettings.Found found, Written written) {
+        // Lists become blocks with numbers as keys, which the libraries read as lists.
+        List<String> path =
+                Stream.concat(found.path().stream(), found.below().stream()).toList();
+        Object value = plain(String.join(".", path), written.property());
+        boolean isWhole = found.below().isEmpty();
+        if (!(isWhole && found.kind() == NamedSettings.Kind.BLOCK && written.isEmpty())) {
+            all.putIfAbsent(
+                    ConfigUtil.joinPath(path),
+                    isWhole && found.kind() == NamedSettings.Kind.LIST ? split(value) : value);
+        }
+    }
+
     /**
-     * Takes tags and metadata under the names that are written in the source. Spring's relaxed
-     * names have neither slashes nor letters beyond ASCII, and are split at dots.
+     * A property under the name that its source has. Spring's own names have neither slashes nor
+     * letters beyond ASCII.
+     *
+     * @param isVariable whether it is an environment variable whose underscores stand for dots
      */
-    private void putTexts(Map<String, Object> all, EnumerablePropertySource<?> source) {
-        for (String written : source.getPropertyNames()) {
-            List<String> elements = elements(written);
-            int from = textsFrom(elements);
-            Object value = from == 0 || from == elements.size() ? null : source.getProperty(written);
-            if (value != null) {
-                List<String> path = new ArrayList<>(elements.subList(0, from));
-                path.add(String.join(".", elements.subList(from, elements.size())));
-                ConfigurationProperty property = new ConfigurationProperty(
-                        ConfigurationPropertyName.of(ROOT), value, PropertySourceOrigin.get(source, written));
-                all.putIfAbsent(ConfigUtil.joinPath(path), plain(String.join(".", path), property));
+    private record Written(
+            List<String> elements,
+            boolean isVariable,
+            boolean ofEnvironment,
+            PropertySource<?> source,
+            ConfigurationProperty property) {
+
+        /** An empty block of YAML arrives as an empty text. */
+        boolean isEmpty() {
+            return String.valueOf(property.getValue()).isEmpty();
+        }
+    }
+
+    /** Returns the properties below {@code murmuration}; those that come first override others. */
+    private List<Written> written() {
+        List<Written> all = new ArrayList<>();
+        for (ConfigurationPropertySource source : sources) {
+            if (!(source instanceof IterableConfigurationPropertySource)
+                    || !(source.getUnderlyingSource() instanceof EnumerablePropertySource<?> names)) {
+                continue;
+            }
+            for (String name : names.getPropertyNames()) {
+                boolean variable = isOfEnvironment(source) && !name.contains(".");
+                List<String> elements =
+                        elements(variable ? name.toLowerCase(Locale.ROOT).replace('_', '.') : name);
+                boolean ours = elements.size() > 1 && elements.get(0).equalsIgnoreCase(ROOT);
+                Object value = ours ? names.getProperty(name) : null;
+                if (value != null) {
+                    ConfigurationProperty property = new ConfigurationProperty(
+                            ConfigurationPropertyName.of(ROOT), value, PropertySourceOrigin.get(names, name));
+                    all.add(new Written(elements, variable, isOfEnvironment(source), names, property));
+                }
             }
         }
-    }
-
-    /** Spring leaves nothing of a name without ASCII letters, which then has that of the block. */
-    private static boolean isText(ConfigurationPropertyName name, EnumerablePropertySource<?> written) {
-        List<String> elements = elements(name);
-        int from = textsFrom(elements);
-        return from > 0 && (elements.size() > from || !written.containsProperty(String.join(".", elements)));
-    }
-
-    /** Returns where the name of a tag or of metadata begins; 0 if the property is neither. */
-    private static int textsFrom(List<String> elements) {
-        String path = String.join(".", elements.subList(0, Math.min(3, elements.size())));
-        if (path.equals(ROOT + ".membership.tags")) {
-            return 3;
-        }
-        boolean instance = path.equals(ROOT + ".services.instances") && elements.size() > 4;
-        return instance && elements.get(4).equals("metadata") ? 5 : 0;
+        return all;
     }
 
     private static List<String> elements(String written) {
@@ -375,23 +439,24 @@ final class SpringSettings {
                 .toList();
     }
 
-    private static List<String> elements(ConfigurationPropertyName name) {
-        return IntStream.range(0, name.getNumberOfElements())
-                .mapToObj(i -> name.getElement(i, Form.ORIGINAL))
-                .toList();
-    }
-
     private static boolean isOfEnvironment(ConfigurationPropertySource source) {
         return source.getUnderlyingSource() instanceof PropertySource<?> properties
                 && properties.getName().endsWith(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
     }
 
-    private boolean isOther(ConfigurationPropertyName name, boolean variable) {
-        ConfigurationPropertyName setting = name.isLastElementIndexed() ? name.getParent() : name;
-        if (settings.contains(name) || settings.contains(setting)) {
+    private boolean isOther(Written written) {
+        List<String> elements = written.elements();
+        boolean indexed = NamedSettings.isIndex(elements.get(elements.size() - 1));
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt(
+                String.join(".", elements.subList(0, elements.size() - (indexed ? 1 : 0))), '.');
+        if (settings.contains(name) || elements.get(1).equalsIgnoreCase("spring")) {
+            return false;
+        } else if (written.isEmpty()
+                && Stream.concat(settings.stream(), blocks.stream())
+                        .anyMatch(each -> name.isAncestorOf(each) || name.equals(each))) {
             return false;
         }
-        return !variable || blocks.stream().anyMatch(block -> block.isAncestorOf(name));
+        return !written.ofEnvironment() || blocks.stream().anyMatch(block -> block.isAncestorOf(name));
     }
 
     private void put(Map<String, Object> all, ConfigurationPropertyName name, ConfigurationPropertySource source) {
@@ -403,7 +468,6 @@ final class SpringSettings {
         for (int i = 1; i < name.getNumberOfElements(); i++) {
             path.add(name.getElement(i, Form.ORIGINAL));
         }
-        // Lists become blocks with numbers as keys, which the libraries read as lists.
         all.putIfAbsent(ConfigUtil.joinPath(path), plain(String.join(".", path), property));
     }
 }

@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SettingsMetadataTest {
 
-    private final List<? extends Config> properties =
-            ConfigFactory.parseString(SettingsMetadata.json()).getConfigList("properties");
+    private final List<? extends Config> properties;
+
+    SettingsMetadataTest() throws IOException {
+        Path project = Path.of(System.getProperty("murmuration.root", "../.."));
+        properties = ConfigFactory.parseString(SettingsMetadata.json(project)).getConfigList("properties");
+    }
 
     private Config named(String name) {
         return properties.stream()
@@ -41,5 +47,13 @@ class SettingsMetadataTest {
         assertThat(named("murmuration.zookeeper.enabled").getString("type")).isEqualTo("java.lang.Boolean");
         assertThat(named("murmuration.membership.seeds").getString("type"))
                 .isEqualTo("java.util.List<java.lang.String>");
+    }
+
+    @Test
+    void editorsKnowAllPortsAndTheLinks() {
+        assertThat(named("murmuration.consul.bind.port").getInt("defaultValue")).isEqualTo(8500);
+        assertThat(named("murmuration.etcd.progress-interval").getString("type"))
+                .isEqualTo("java.time.Duration");
+        assertThat(named("murmuration.sites").getString("description")).contains("max-age");
     }
 }

@@ -7,7 +7,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Murmuration;
+import io.murmuration.management.ManagementSettings;
 import io.murmuration.membership.MembershipSettings;
+import io.murmuration.membership.SettingsReader;
 import io.murmuration.services.ServicesSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -320,5 +323,81 @@ class SpringSettingsTest {
         Config read = read("murmuration.insecure: true", Map.of("MURMURATION_HOST", "192.0.2.1"));
 
         assertThat(MembershipSettings.from(read).network().bindHost()).isEqualTo("192.0.2.1");
+    }
+
+    @Test
+    void aLinkTakesRelaxedNamesAndListsWithCommas() {
+        Config link = read("""
+                        murmuration.sites.us-east:
+                          fixedAddresses: true
+                          prefixes: prices/, stock/
+                          services: [a, b, c]
+                          max-age: 1m
+                        """, Map.of(
+                                "MURMURATION_SITES_USEAST_MAXAGE", "PT2M",
+                                "MURMURATION_SITES_US_EAST_MAX_SIZE", "1MiB",
+                                "MURMURATION_SITES_US_EAST_SERVICES_0", "Order Service"))
+                .getConfig("murmuration.sites");
+
+        assertThat(link.root().keySet()).containsExactly("us-east");
+        SettingsReader read = new SettingsReader("link", link.getConfig("us-east"));
+        read.refuseUnknown(new TreeSet<>(NamedSettings.LINK));
+        assertThat(read.onOff("fixed-addresses")).isTrue();
+        assertThat(read.texts("prefixes")).containsExactly("prices/", "stock/");
+        assertThat(read.texts("services")).containsExactly("Order Service");
+        assertThat(read.duration("max-age")).isEqualTo(Duration.ofMinutes(2));
+        assertThat(read.bytes("max-size")).isEqualTo(1 << 20);
+    }
+
+    @Test
+    void allSettingsOfALinkInTheManualHaveRelaxedNames() throws IOException {
+        String page = Files.readString(
+                Path.of(System.getProperty("murmuration.root", "../..")).resolve("docs/reference/settings.md"));
+
+        assertThat(Pattern.compile("\\| `sites\\.NAME\\.([a-z-]+)`")
+                        .matcher(page)
+                        .results()
+                        .map(row -> row.group(1)))
+                .containsExactlyInAnyOrderElementsOf(NamedSettings.LINK);
+    }
+
+    @Test
+    void mapsTakeTheFormsOfOtherSettings() {
+        Config read = read("""
+                murmuration:
+                  management.console: off
+                  membership:
+                    tags:
+                    profiles.lan.probe.suspectInterval: PT0.2S
+                  services:
+                    checks.scripts.disk: /bin/check,/var
+                    failover: { "[Order Service]": "west,north", order-book: [west, north] }
+                    instances.order-book:
+                      port: 1
+                      tags: a,b
+                      metadata:
+                      checks: [{ http: /health, every: PT20S }]
+                """, Map.of(
+                        "MURMURATION_SERVICES_INSTANCES_ORDER_BOOK_PORT", "8080",
+                        "MURMURATION_SERVICES_FAILOVER_ORDERBOOK", "south"));
+        ServicesSettings services = ServicesSettings.from(read);
+
+        assertThat(ManagementSettings.from(read).console()).isEqualTo("off");
+        assertThat(MembershipSettings.from(read).swim().probe().suspectInterval())
+                .isEqualTo(Duration.ofMillis(200));
+        assertThat(services.scripts()).containsEntry("disk", List.of("/bin/check", "/var"));
+        assertThat(services.failover())
+                .isEqualTo(Map.of("Order Service", List.of("west", "north"), "order-book", List.of("south")));
+        assertThat(services.instances()).singleElement().satisfies(instance -> {
+            assertThat(instance.port()).isEqualTo(8080);
+            assertThat(instance.tags()).containsExactly("a", "b");
+        });
+    }
+
+    @Test
+    void aDotBetweenThousandsIsRefusedAlsoInYaml() {
+        Config read = read("murmuration.consensus: { storage: memory, raft.snapshot-entries: 100.000 }", Map.of());
+
+        assertThatThrownBy(() -> CoordinationSettings.from(read)).hasMessageContaining("dot between thousands");
     }
 }
