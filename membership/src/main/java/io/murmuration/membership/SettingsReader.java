@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the settings below one path. No other class reads the value of a setting. No value is cut or
- * rounded to fit: an invalid one causes an {@link IllegalArgumentException} that names the key, its
- * value and what is allowed.
+ * Reads the settings below one path. No other class reads the value of a setting. No number is cut
+ * to fit: an invalid value causes an {@link IllegalArgumentException} that names the key, its value
+ * and what is allowed.
  */
 public final class SettingsReader {
 

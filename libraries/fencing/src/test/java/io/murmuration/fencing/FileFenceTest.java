@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,5 +123,13 @@ class FileFenceTest {
         Files.writeString(folder.resolve("tokens/a"), "");
 
         assertThatThrownBy(() -> work("a", 9)).isInstanceOf(IOException.class).hasMessageContaining("not a token");
+    }
+
+    @Test
+    void aTokenThatAnOperatorHasSavedOnWindowsCounts() throws Exception {
+        work("a", 7);
+        Files.writeString(folder.resolve("tokens/a"), "\ufeff12\r\n", StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(() -> work("a", 9)).isInstanceOf(StaleTokenException.class);
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the setting that a property means below a name that the application chooses, such as that
- * of a link, an instance or a tag. {@code reference.conf} cannot list these. The name is taken as it
- * is written, and the key after it is relaxed.
+ * of a link, an instance or a tag. {@code reference.conf} cannot list these. The name is taken as
+ * it is written, and the key after it is relaxed.
  */
 final class NamedSettings {
 

@@ -294,7 +294,8 @@ final class SpringSettings {
 
     static boolean isDuration(ConfigValue usual) {
         return usual.valueType() == ConfigValueType.STRING
-                && String.valueOf(usual.unwrapped()).matches("\\d+ ?(ns|us|ms|s|m|h|d|millis|seconds?|minutes?|hours?|days?)");
+                && String.valueOf(usual.unwrapped())
+                        .matches("\\d+ ?(ns|us|ms|s|m|h|d|millis|seconds?|minutes?|hours?|days?)");
     }
 
     /** Spring also takes durations of ISO 8601, such as PT5S, and units in capitals. */
