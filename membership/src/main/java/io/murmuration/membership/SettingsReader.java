@@ -179,8 +179,8 @@ public final class SettingsReader {
     public List<String> texts(String key) {
         if (!isText(key)) {
             return read(key, "a list of texts, such as [\"a\", \"b\"]", config::getStringList);
-        } else if (text(key).strip().startsWith("[")) {
-            throw bad(key, "a list of texts outside of quotes, or one text with commas and without brackets");
+        } else if (text(key).matches("(?s)\\s*[\\[\"].*")) {
+            throw bad(key, "a list of texts, or one text with commas and without brackets and quotes in it");
         }
         return Stream.of(text(key).split(",", -1))
                 .map(String::strip)
