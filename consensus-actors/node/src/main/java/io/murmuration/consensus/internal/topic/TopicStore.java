@@ -193,6 +193,7 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                         new Op.Delete(TopicKeys.upTo(keys.messages(), last), false),
                         new Op.Delete(keys.subscribers(), false),
                         new Op.Delete(keys.problems(), false),
+                        new Op.Delete(KeyRange.single(keys.removed()), false),
                         new Op.Delete(KeyRange.single(keys.retention()), false))))
                 .thenApply(done -> null));
     }
