@@ -1,6 +1,7 @@
 package io.murmuration.consensus;
 
 import akka.annotation.InternalApi;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupReplay;
@@ -177,6 +178,7 @@ public final class Backup {
                     cluster.takeGroup(group.name(), self, meta, content).close();
                 }
             });
+            directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
             directory.replace(cluster.id(), self.replica());
             return new Restored(from, cluster.id(), revision[0]);
         } catch (IllegalArgumentException unreadable) {

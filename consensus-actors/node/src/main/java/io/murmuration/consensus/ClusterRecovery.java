@@ -1,6 +1,7 @@
 package io.murmuration.consensus;
 
 import akka.annotation.InternalApi;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupReplay;
@@ -88,6 +89,7 @@ public final class ClusterRecovery {
 
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
+        directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
         return recover(directory, new NewCluster(directory::successorDisk), GroupReplay::address, QuietTimes.LEAST);
     }
 

@@ -6,7 +6,6 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
-import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
@@ -158,11 +157,14 @@ public final class Arbitration implements Permit {
             "its record is missing: mount the folder, or restore the tables. If the record is lost, stop all"
                     + " instances, and start new ones with empty data directories";
 
+    private static final String SHARED = ": give deployments that share an arbiter different cluster names, or delete"
+            + " the record and the backups of a store that is over";
+
+    private static final String IMAGE =
+            "The replica of this node has less than the record knows, as an old disk image has";
+
     private static final long RENEW_NANOS = 5 * SECOND;
     private static final long TEST_NANOS = 2 * SECOND;
-
-    /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
-    private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
 
     /** A deposed leader is behind too, but has lost its majority long before this time. */
     private static final long BEHIND_NANOS = 20 * SECOND;
@@ -177,7 +179,9 @@ public final class Arbitration implements Permit {
     private final RecordCalls calls;
     private final Grounds grounds;
     private final Survival survival;
+    private final LeadPassing leadPassing;
 
+    private Consent consent;
     private Phase phase;
     private Situation seen;
     private @Nullable GenerationNote note;
@@ -196,13 +200,13 @@ public final class Arbitration implements Permit {
     /** Whether nodes of milestone 4, which know no record, have founded a cluster since it. */
     private boolean isFollowed;
 
-    /**
-     * Since when this node has led the store with less than the record knows; null if it does not.
-     */
+    /** Whether the arbiter has no record, but backups that this cluster does not continue. */
+    private boolean hasOthersBackups;
+
+    /** Since when this node has led in an earlier term than the record's; null if it does not. */
     private @Nullable Long behindNanos;
 
     private long lookAroundNanos;
-    private long workedNanos;
     private long testNanos;
 
     /** Whether the arbiter has taken a write of this process, and else why it has not. */
@@ -213,6 +217,7 @@ public final class Arbitration implements Permit {
     private long buildNanos;
     private int closingTries;
     private String notBuilt = "";
+    private String intruding = "";
     private String waiting = "";
 
     /** @param cluster of the node's files; 0 if it has none */
@@ -226,10 +231,11 @@ public final class Arbitration implements Permit {
         calls = new RecordCalls(effects, random, start.nowNanos());
         grounds = new Grounds(settings, calls);
         survival = new Survival(calls, effects);
+        leadPassing = new LeadPassing(calls, effects, random, start.nowNanos());
+        consent = new Consent(settings.place());
         seen = new Situation(cluster, List.of(), new Fleet("", List.of()), new Survey(List.of()));
         phase = cluster == 0 ? Phase.FOUNDING : Phase.STARTING;
         lookAroundNanos = start.nowNanos();
-        workedNanos = start.nowNanos();
         testNanos = start.nowNanos();
         buildNanos = start.nowNanos();
     }
@@ -277,23 +283,28 @@ public final class Arbitration implements Permit {
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem().isEmpty() ? whyNoWrite : calls.problem();
         } else if (record == null) {
-            return hadRecord() ? MISSING : "";
+            return hadRecord()
+                    ? MISSING
+                    : hasOthersBackups ? "it has the backups of another store" + SHARED : "";
         }
         if (note != null) {
             return hadRecord() ? "its record has gone back to generation " + record.generation : "";
         }
         return isFollowed && record.state == State.CLOSED
                 ? ""
-                : "its record names cluster " + Long.toHexString(record.cluster)
-                        + ", not this one:"
-                        + " give deployments that"
-                        + " share an arbiter different cluster names, or delete the record and the backups of a store"
-                        + " that is over";
+                : "its record names cluster " + Long.toHexString(record.cluster) + ", not this one" + SHARED;
+    }
+
+    /** Returns whether the arbiter belongs to another store, which no waiting changes. */
+    private boolean isTaken() {
+        return calls.isFresh()
+                && !isCurrent()
+                && (calls.record() == null ? hasOthersBackups && !hadRecord() : note == null && !isFollowed);
     }
 
     /** Returns whether the problem is only a call that takes long. */
     public boolean isSlow() {
-        return calls.problem().equals(RecordCalls.SLOW);
+        return calls.isSlow();
     }
 
     /** Returns where this cluster comes from, if it may lack acknowledged writes; else empty. */
@@ -348,6 +359,8 @@ public final class Arbitration implements Permit {
             return "this node's cluster is not the current one";
         } else if (behindNanos != null) {
             return "the record knows of later writes or leaders than the replica of this node";
+        } else if (!intruding.isEmpty()) {
+            return intruding;
         } else if (calls.permits(seen.cluster(), now)) {
             return "";
         }
@@ -419,9 +432,15 @@ public final class Arbitration implements Permit {
         proceed(now);
     }
 
-    /** Tells before {@link #found} whether milestone 4 has listed a cluster after the record's. */
-    public void followed(boolean isListed) {
+    /**
+     * Tells before {@link #found} what else the arbiter has.
+     *
+     * @param isListed whether milestone 4 has listed a cluster after the record's
+     * @param isForeign whether it has no record, but backups that this cluster does not continue
+     */
+    public void beside(boolean isListed, boolean isForeign) {
         isFollowed = isListed;
+        hasOthersBackups = isForeign;
     }
 
     /** The arbiter has this record, or none. */
@@ -472,6 +491,9 @@ public final class Arbitration implements Permit {
 
     /** Returns why no further backup should be written; empty if one may. */
     public String whyNoBackup() {
+        if (behindNanos != null) {
+            return "the record knows of a later leader";
+        }
         return unrecorded == null || problem().isEmpty() ? "" : "the arbiter has not taken the last one: " + problem();
     }
 
@@ -482,8 +504,9 @@ public final class Arbitration implements Permit {
     }
 
     /** Returns whether {@link #close} can end the cluster. An older one has no record. */
-    public boolean canClose() {
-        return phase == Phase.SERVING && isCurrent();
+    public boolean canClose(Saved backup) {
+        ClusterRecord record = calls.record();
+        return phase == Phase.SERVING && record != null && isCurrent() && !record.isAheadOf(backup);
     }
 
     /** This node was the last voter. It has stopped its replicas, and stored a backup. */
@@ -523,6 +546,7 @@ public final class Arbitration implements Permit {
     /** A person has recovered this cluster from the node's replica. */
     public void restored(long cluster, long now) {
         note = GenerationNote.RESTORED;
+        consent = new Consent(settings.place());
         seen = new Situation(cluster, List.of(), seen.fleet(), seen.survey());
         phase = Phase.RESTORED;
         proceed(now);
@@ -533,11 +557,13 @@ public final class Arbitration implements Permit {
      *
      * @param backup from which the cluster continues; null for a replica or an empty store
      * @param loss where it comes from, if it may lack acknowledged writes; else empty
+     * @param wallMicros when the node began to build it
      */
-    public void built(@Nullable Saved backup, String loss, long now) {
+    public void built(@Nullable Saved backup, String loss, long wallMicros, long now) {
         ClusterRecord next = Objects.requireNonNull(claimed);
         if (phase == Phase.BUILDING) {
             next.loss = loss;
+            next.beganMicros = wallMicros;
             next.backup = backup == null ? next.backup : backup;
             next.isWhole = next.state == State.FORMING && loss.isEmpty();
             seen = new Situation(next.cluster, List.of(), seen.fleet(), seen.survey());
@@ -616,16 +642,14 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         long cluster = seen.cluster();
-        if (record == null || isCurrent()) {
-            return false;
-        }
-        String named = "cluster " + Long.toHexString(cluster);
-        if (own != null && own.store() != record.store) {
+        if (own != null && (record == null ? isTaken() : !isCurrent() && own.store() != record.store)) {
             phase = Phase.STOPPED;
-            effects.stop(named + " has stopped, because the arbiter now has the record of another store, as when a"
-                    + " folder is mounted late. Nothing was deleted. Stop this instance, and start one"
-                    + " with an empty data directory");
+            effects.stop("cluster " + Long.toHexString(cluster) + " has stopped, because the arbiter now has the "
+                    + (record == null ? "backups" : "record") + " of another store, as when a folder is mounted late."
+                    + " Nothing was deleted. Stop this instance, and start one with an empty data directory");
             return true;
+        } else if (record == null || isCurrent()) {
+            return false;
         } else if (record.isOver(cluster) || (own != null && own.generation() <= record.generation)) {
             startOver(
                     record.cluster == cluster
@@ -662,7 +686,7 @@ public final class Arbitration implements Permit {
             unrecorded = null;
             effects.recorded(saved);
         }
-        passLeadIfCutOff(now);
+        leadPassing.look(seen.replicas(), now);
         ReplicaFacts store = seen.store();
         if (store != null && store.leads()) {
             renew(store, now);
@@ -670,10 +694,11 @@ public final class Arbitration implements Permit {
             renewal = null;
             behindNanos = null;
         }
-        if (behindNanos != null && now - behindNanos >= BEHIND_NANOS) {
-            startOver("The replica of this node leads with less than the record knows, as an old disk image does");
+        if (isImage(now)) {
+            startOver(IMAGE);
             return "";
         }
+        intruding = grounds.whyIntruding(seen);
         if (record != null && isCurrent()) {
             survival.look(record, seen.replicas(), now);
             boolean isSilent = calls.unchangedNanos() > 0 || !calls.problem().isEmpty();
@@ -693,11 +718,20 @@ public final class Arbitration implements Permit {
             testIfDue(now);
         }
         hasWorked |= hasTested && isCurrent();
-        if (settings.leaseMillis() > 0 && !hasWorked && !problem().isEmpty()) {
-            // A rollout stops here. It would replace the instances that can renew the lease.
+        if ((settings.leaseMillis() > 0 || isTaken()) && !hasWorked && !problem().isEmpty()) {
+            // A rollout stops here. It would replace the instances that have a working arbiter.
             return "this node cannot use its arbiter: " + problem();
         }
-        return problem().isEmpty() && behindNanos == null ? "" : whyNotServe(now);
+        return problem().isEmpty() && behindNanos == null ? intruding : whyNotServe(now);
+    }
+
+    private boolean isImage(long now) {
+        ClusterRecord record = calls.record();
+        ReplicaFacts store = seen.store();
+        if (behindNanos == null || renewal == null || record == null || store == null) {
+            return false;
+        }
+        return now - behindNanos >= BEHIND_NANOS || renewal.isImage(record, store);
     }
 
     private void lookAround(long now) {
@@ -723,7 +757,7 @@ public final class Arbitration implements Permit {
                 : renewal;
         renewal = own;
         ClusterRecord record = isCurrent() ? calls.record() : adopted(store);
-        boolean isBehind = record != null && own.isBehind(record, store);
+        boolean isBehind = record != null && (own.isOutranked(record) || own.isImage(record, store));
         behindNanos = !isBehind ? null : behindNanos == null ? Long.valueOf(now) : behindNanos;
         if (record == null || isBehind || !calls.mayCall(now) || calls.isStale(2 * RENEW_NANOS, now)) {
             return;
@@ -740,7 +774,7 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         GenerationNote own = note;
         boolean isFree = record == null
-                ? calls.isKnown() && !hadRecord() && seesAll(store)
+                ? calls.isKnown() && !hadRecord() && !hasOthersBackups && seesAll(store)
                 // With a note, it is an older record of this store, as after a move and back.
                 : own != null || (isFollowed && (record.state == State.CLOSED || isExpired(record)));
         if (store.level() < FeatureLevel.ARBITER || !isFree) {
@@ -760,28 +794,6 @@ public final class Arbitration implements Permit {
         return store.voters().stream()
                 .map(voter -> seen.fleet().named(voter.node()))
                 .allMatch(each -> each != null && each.member().isLive() && each.holds(seen.cluster()));
-    }
-
-    /** Other voters may reach the arbiter where this node does not. */
-    private void passLeadIfCutOff(long now) {
-        ClusterRecord record = calls.record();
-        boolean leads = seen.replicas().stream().anyMatch(ReplicaFacts::leads);
-        long patience = record != null && record.leaseMillis > 0 ? record.leaseMillis * MILLI / 4 : UNLEASED_LEAD_NANOS;
-        if (!leads || calls.problem().isEmpty()) {
-            workedNanos = now;
-        } else if (now - workedNanos >= patience) {
-            workedNanos = now;
-            for (ReplicaFacts each : seen.replicas()) {
-                List<Long> others = each.voters().stream()
-                        .map(ReplicaAddress::replica)
-                        .filter(voter -> voter != each.replica())
-                        .sorted()
-                        .toList();
-                if (each.leads() && !others.isEmpty()) {
-                    effects.transfer(each.group(), others.get(random.nextInt(others.size())));
-                }
-            }
-        }
     }
 
     /** Looks for a ground to claim, and returns for what the node waits. */
@@ -909,26 +921,24 @@ public final class Arbitration implements Permit {
             return "";
         } else if (!isSealed && record != null && record.state != State.CLOSED && !isExpired(record)) {
             return "this node has a restored cluster, and waits until cluster " + Long.toHexString(record.cluster)
-                    + " has not renewed its record for " + record.waitMillis / 1_000 + " s: stop its instances";
+                    + " has not renewed its record for " + record.waitMillis / 1_000 + " s";
         } else if (now - buildNanos >= 0 && calls.mayCall(now)) {
             build(true, !isSealed);
         }
         return whyNotBuilt();
     }
 
-    /** A person's consent is for one generation. Gives up if another has begun, and says so. */
+    /** Gives up if the consent of the person has ended, and says so. */
     private boolean isOutrun(ClusterRecord record) {
-        GenerationNote own = Objects.requireNonNull(note);
-        if (own.generation() == 0) {
-            store(new GenerationNote(
-                    Kind.RESTORED, settings.place(), record.store, record.generation, seen.cluster(), ""));
+        GenerationNote next = consent.after(Objects.requireNonNull(note), seen.cluster(), record, calls.version());
+        if (!next.equals(note)) {
+            store(next);
         }
-        if (own.generation() == 0 || own.generation() == record.generation) {
+        if (!Consent.hasEnded(next)) {
             return false;
         }
-        String why = "Cluster " + Long.toHexString(record.cluster) + " has begun while this node waited with its own";
-        if (record.formers.stream().anyMatch(former -> ClusterIdLineage.continues(seen.cluster(), former))) {
-            // The cluster that the person has recovered at running nodes has recovered by itself.
+        String why = "Cluster " + Long.toHexString(record.cluster) + " has begun or run since this node was restored";
+        if (Consent.wasNeedless(seen.cluster(), record)) {
             startOver(why);
         } else {
             phase = Phase.STOPPED;
@@ -942,6 +952,10 @@ public final class Arbitration implements Permit {
         if (record != null && record.cluster == seen.cluster() && record.state == State.CLOSED) {
             endClosing(true);
         } else if (record == null || !isCurrent() || closingTries >= CLOSING_TRIES) {
+            endClosing(false);
+        } else if (record.isAheadOf(Objects.requireNonNull(unrecorded))) {
+            // After a restart, a sealed replica would continue the store without any wait.
+            startOver(IMAGE);
             endClosing(false);
         } else if (calls.mayCall(now) && !calls.isStale(Long.MAX_VALUE, now)) {
             ClusterRecord next = record.copy();

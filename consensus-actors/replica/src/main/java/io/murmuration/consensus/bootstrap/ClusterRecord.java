@@ -47,11 +47,17 @@ public final class ClusterRecord {
     long cluster;
     State state = State.OPEN;
 
+    /** When the cluster was claimed, by the wall clock of its claimant; 0 if it never was. */
+    long beganMicros;
+
     /** Of the leader that has written it last. A deposed leader changes nothing. */
     long term;
 
     /** The process of that leader. Only the copy of a disk makes a second one in a term. */
     long leader;
+
+    /** Of an entry that was committed by then, and so is in the log of each later leader. */
+    long index;
 
     /** 0 for none. */
     long leaseMillis;
@@ -142,6 +148,11 @@ public final class ClusterRecord {
         return other == cluster ? state == State.CLOSED : formers.contains(other);
     }
 
+    /** Returns whether the cluster had committed more than a backup of it has. */
+    boolean isAheadOf(Saved saved) {
+        return term > saved.term() || index > saved.index();
+    }
+
     /** Returns for how long a version of this record lets its cluster serve. */
     long permitMillis() {
         return leaseMillis == 0 ? UNLEASED_MILLIS : leaseMillis;
@@ -154,8 +165,10 @@ public final class ClusterRecord {
         lines.add("generation " + generation);
         lines.add("cluster " + Long.toHexString(cluster));
         lines.add("state " + state.name().toLowerCase(Locale.ROOT));
+        lines.add("began " + beganMicros);
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
+        lines.add("index " + index);
         lines.add("lease " + leaseMillis + " " + waitMillis);
         lines.add("quiet " + quiet.locks() + " " + quiet.elections() + " " + quiet.etcd() + " " + quiet.zookeeper()
                 + " " + quiet.consul());
@@ -206,6 +219,8 @@ public final class ClusterRecord {
             case "generation" -> generation = number(words[1]);
             case "cluster" -> cluster = id(words[1]);
             case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
+            case "began" -> beganMicros = number(words[1]);
+            case "index" -> index = number(words[1]);
             case "term" -> term = number(words[1]);
             case "leader" -> leader = id(words[1]);
             case "lease" -> {

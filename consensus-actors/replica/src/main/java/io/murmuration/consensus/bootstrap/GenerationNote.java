@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param place a hash of where the arbiter is
  * @param store the lasting id in that record
  * @param version of the record against which an unclaimed cluster is swapped in; empty for none
+ * @param madeMicros the wall clock when a person restored or recovered the stopped node; else 0
  */
-public record GenerationNote(Kind kind, int place, long store, long generation, long cluster, String version) {
+public record GenerationNote(
+        Kind kind, int place, long store, long generation, long cluster, String version, long madeMicros) {
 
     /** The letter is on disk. */
     public enum Kind {
@@ -34,10 +36,19 @@ public record GenerationNote(Kind kind, int place, long store, long generation, 
         }
     }
 
-    private static final int NUMBER_BYTES = Integer.BYTES + 3 * Long.BYTES;
+    private static final int NUMBER_BYTES = Integer.BYTES + 4 * Long.BYTES;
 
-    /** The note that a restore or a recovery leaves. */
-    public static final GenerationNote RESTORED = new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "");
+    /** The note that a recovery at a running node leaves. */
+    public static final GenerationNote RESTORED = restoredAt(0);
+
+    public GenerationNote(Kind kind, int place, long store, long generation, long cluster, String version) {
+        this(kind, place, store, generation, cluster, version, 0);
+    }
+
+    /** Returns the note that a person leaves in the directory of a stopped node. */
+    public static GenerationNote restoredAt(long wallMicros) {
+        return new GenerationNote(Kind.RESTORED, 0, 0, 0, 0, "", wallMicros);
+    }
 
     static GenerationNote of(Kind kind, int place, ClusterRecord record) {
         return new GenerationNote(kind, place, record.store, record.generation, record.cluster, "");
@@ -61,6 +72,7 @@ public record GenerationNote(Kind kind, int place, long store, long generation, 
                 .putLong(store)
                 .putLong(generation)
                 .putLong(cluster)
+                .putLong(madeMicros)
                 .put(text)
                 .array();
     }
@@ -74,13 +86,13 @@ public record GenerationNote(Kind kind, int place, long store, long generation, 
         byte letter = in.remaining() > NUMBER_BYTES ? in.get() : 0;
         for (Kind kind : Kind.values()) {
             if (kind.letter == letter) {
-                return new GenerationNote(
-                        kind,
-                        in.getInt(),
-                        in.getLong(),
-                        in.getLong(),
-                        in.getLong(),
-                        StandardCharsets.UTF_8.decode(in).toString());
+                int place = in.getInt();
+                long store = in.getLong();
+                long generation = in.getLong();
+                long cluster = in.getLong();
+                long made = in.getLong();
+                String version = StandardCharsets.UTF_8.decode(in).toString();
+                return new GenerationNote(kind, place, store, generation, cluster, version, made);
             }
         }
         throw new IllegalArgumentException("the note of the generation has an unknown form");

@@ -6,11 +6,13 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 import io.murmuration.consensus.bootstrap.Arbitration.Situation;
 import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import io.murmuration.consensus.bootstrap.Fleet.Instance;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.membership.member.Address;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when a node that hears no leader may claim the next generation. */
@@ -21,6 +23,9 @@ final class Grounds {
 
     private static final long TURN_NANOS = 3 * SECOND;
 
+    /** A silent instance may serve the store under another arbiter, from which it is moving. */
+    private static final long SILENT_NANOS = 15 * SECOND;
+
     private final Arbitration.Settings settings;
     private final RecordCalls calls;
     private @Nullable String version;
@@ -29,6 +34,9 @@ final class Grounds {
 
     /** A replica that builds the next cluster no longer answers, so this never falls. */
     private long replicasAhead;
+
+    /** The listed addresses at which no instance had answered when this node could last claim. */
+    private List<Address> passedOver = List.of();
 
     Grounds(Arbitration.Settings settings, RecordCalls calls) {
         this.settings = settings;
@@ -49,8 +57,10 @@ final class Grounds {
         replicasAhead = Math.max(replicasAhead, replicasAhead(seen));
         String why = whyNone(seen, seeds);
         why = why.isEmpty() && isFollowed && seen.cluster() == 0 ? whyNotEmpty(seen, seeds) : why;
+        why = why.isEmpty() ? whyNotHeard(seen, seeds) : why;
         if (!why.isEmpty()) {
-            hold = false;
+            // Each call to a slow arbiter would begin the turn anew.
+            hold &= calls.isSlow();
             return why;
         }
         holdNanos = hold ? holdNanos : now;
@@ -60,6 +70,7 @@ final class Grounds {
                 .toList();
         long turn = replicasAhead * REPLICA_TURN_NANOS + before.size() * TURN_NANOS;
         if (now - holdNanos >= turn + (calls.record() == null ? settings.settleNanos() : 0)) {
+            passedOver = silent(seen, seeds);
             return "";
         } else if (replicasAhead > 0) {
             return "this node waits for a more advanced replica to continue the store";
@@ -98,6 +109,47 @@ final class Grounds {
                     + " voters have";
         }
         return seen.lastIndex() > 0 ? "" : whyTooFew(seen);
+    }
+
+    private String whyNotHeard(Situation seen, @Nullable List<Address> seeds) {
+        if (calls.record() == null || seen.cluster() != 0 || calls.unchangedNanos() >= SILENT_NANOS) {
+            return "";
+        } else if (seeds == null) {
+            return "this node looks up its seeds";
+        }
+        List<Address> silent = silent(seen, seeds);
+        return silent.isEmpty()
+                ? ""
+                : "the seeds list " + silent.get(0) + ", where no instance has answered: this node waits for it for "
+                        + SILENT_NANOS / SECOND + " s, as it may belong to a cluster";
+    }
+
+    /** The voters of the record belong to its cluster, and have had their time. */
+    private List<Address> silent(Situation seen, @Nullable List<Address> seeds) {
+        ClusterRecord record = calls.record();
+        List<Address> known = Stream.concat(
+                        seen.fleet().instances().stream()
+                                .filter(each -> each.member().isLive() || each.stage() == Stage.ENDED)
+                                .map(each -> each.member().address()),
+                        record == null ? Stream.empty() : record.voters.stream())
+                .toList();
+        return Objects.requireNonNullElse(seeds, List.<Address>of()).stream()
+                .filter(seed -> known.stream().noneMatch(seed::isSameAs))
+                .toList();
+    }
+
+    /** Returns why the cluster that this node has claimed must yield; else empty. */
+    String whyIntruding(Situation seen) {
+        ClusterRecord record = calls.record();
+        for (Instance each : seen.fleet().listed(passedOver)) {
+            long other = each.advertisement().clusterId();
+            if (record != null && other != seen.cluster() && each.holds(other) && !record.isOver(other)) {
+                return "this node has founded its cluster while " + each.name() + " was silent, which runs cluster "
+                        + Long.toHexString(other) + " without this arbiter: stop the new instances, and delete the"
+                        + " record and the backups in their arbiter";
+            }
+        }
+        return "";
     }
 
     /** Returns whether a member could not join a cluster that has a record. */

@@ -25,7 +25,7 @@ final class RecordCalls {
     /** A call counts as failed after this time, though its answer is still taken. */
     private static final long OVERDUE_NANOS = 2 * SECOND;
 
-    static final String SLOW = "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more";
+    private static final String SLOW = "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more";
 
     /**
      * A longer time between two looks is a pause of this process, and no silence of the arbiter.
@@ -112,6 +112,11 @@ final class RecordCalls {
     /** Returns whether nothing has put the record as last found in doubt. */
     boolean isFresh() {
         return isFresh;
+    }
+
+    /** Returns whether the problem is only a call that takes long. */
+    boolean isSlow() {
+        return problem.equals(SLOW);
     }
 
     boolean isTesting() {

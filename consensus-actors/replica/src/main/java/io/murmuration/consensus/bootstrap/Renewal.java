@@ -53,18 +53,19 @@ final class Renewal {
         return !hasWritten || !recorded.covers(asked) || opens(record, store);
     }
 
+    /** Returns whether the record knows a later leader, as it does if this one is deposed. */
+    boolean isOutranked(ClusterRecord record) {
+        return record.term > term;
+    }
+
     /**
-     * Returns whether the record knows a later or another leader, or entries that a leader must
-     * have.
+     * Returns whether the record proves that the files of this leader are an old image or a copy.
+     * Raft gives a term one leader, and that has all entries that earlier terms have committed.
      */
-    boolean isBehind(ClusterRecord record, ReplicaFacts store) {
-        Saved backup = record.backup;
-        // Its own backups may be newer than these facts.
-        boolean lacksEntries = !hasWritten
-                && backup != null
-                && backup.cluster() == record.cluster
-                && store.lastIndex() < backup.index() + (term > backup.term() ? 1 : 0);
-        return record.term > term || (record.term == term && record.leader != process) || lacksEntries;
+    boolean isImage(ClusterRecord record, ReplicaFacts store) {
+        return record.term == term
+                ? record.leader != process
+                : record.term < term && store.inheritedIndex() < record.index;
     }
 
     boolean isDue(long intervalNanos, long now) {
@@ -79,6 +80,8 @@ final class Renewal {
         ClusterRecord next = record.copy();
         next.term = term;
         next.leader = process;
+        // A backup may be newer than these facts.
+        next.index = Math.max(Math.max(record.index, store.appliedIndex()), backup == null ? 0 : backup.index());
         if (opens(record, store)) {
             next.state = State.OPEN;
             next.isWhole = false;

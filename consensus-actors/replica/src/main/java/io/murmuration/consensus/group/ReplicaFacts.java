@@ -8,6 +8,8 @@ import java.util.List;
  * What the rules of the arbiter need to know of one replica.
  *
  * @param lastTerm the term of the last entry in its log
+ * @param appliedIndex of the last entry in its state
+ * @param inheritedIndex if it leads, no later entry of its log is from an earlier term
  * @param leads whether it leads with a majority, and has committed an entry of its term
  * @param hearsLeader whether it leads, or has heard a leader within an election timeout
  * @param isOneOfTwo whether it may take the group over: that is at the arbiter's feature level and
@@ -25,6 +27,8 @@ public record ReplicaFacts(
         long term,
         long lastTerm,
         long lastIndex,
+        long appliedIndex,
+        long inheritedIndex,
         boolean leads,
         boolean hearsLeader,
         boolean isOneOfTwo,

@@ -59,6 +59,8 @@ final class StatusReport {
                 raft.term(),
                 raft.termAt(raft.lastIndex()),
                 raft.lastIndex(),
+                context.state.index(),
+                reliance == null ? raft.lastIndex() : inheritedIndex(raft),
                 reliance != null,
                 runs && raft.hearsLeader(),
                 isOneOfTwo,
@@ -68,6 +70,21 @@ final class StatusReport {
                         .toList(),
                 context.state.level(),
                 reliance == null ? QuietTimes.NONE : reliance);
+    }
+
+    /** Searches for the entry before the first one of the present term that the log still has. */
+    private static long inheritedIndex(Raft raft) {
+        long low = raft.firstIndex() - 1;
+        long high = raft.lastIndex();
+        while (low < high) {
+            long middle = high - (high - low) / 2;
+            if (raft.termAt(middle) == raft.term()) {
+                high = middle - 1;
+            } else {
+                low = middle;
+            }
+        }
+        return low;
     }
 
     private static ReplicaAddress address(ReplicaContext context, long id) {

@@ -8,16 +8,20 @@ import org.jspecify.annotations.Nullable;
 /** The calls of a node to its arbiter. Each gets one answer, later, on the node's thread. */
 public interface ArbiterCalls {
 
+    /**
+     * What the files beside the record say.
+     *
+     * @param isOver whether a list of an earlier release says that the node's files are outdated
+     * @param isFollowed whether that list has a cluster after that of the record
+     * @param isForeign whether there is no record, but backups that the cluster does not continue
+     */
+    record Beside(boolean isOver, boolean isFollowed, boolean isForeign) {}
+
     /** Takes the answers. */
     interface Answers {
 
-        /**
-         * The arbiter has this record, or none.
-         *
-         * @param isOver whether a list of an earlier release says that the files are outdated
-         * @param isFollowed whether that list has a cluster after that of the record
-         */
-        void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver, boolean isFollowed);
+        /** The arbiter has this record, or none. */
+        void found(@Nullable String version, @Nullable ClusterRecord record, Beside beside);
 
         /** The swap is done, with this version; or refused, with none. */
         void swapped(@Nullable String version);
@@ -37,9 +41,10 @@ public interface ArbiterCalls {
     /**
      * Reads the record.
      *
+     * @param cluster of the node; 0 for none
      * @param unnoted the cluster of files that no record has named; 0 for none
      */
-    void read(long unnoted, Answers answers);
+    void read(long cluster, long unnoted, Answers answers);
 
     void swap(@Nullable String version, byte[] record, Answers answers);
 

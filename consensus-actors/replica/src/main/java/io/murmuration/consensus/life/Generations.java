@@ -221,17 +221,17 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     @Override
     public void read() {
-        arbiter.read(unnoted, this);
+        arbiter.read(life.cluster(), unnoted, this);
     }
 
     @Override
-    public void found(@Nullable String version, @Nullable ClusterRecord record, boolean isOver, boolean isFollowed) {
+    public void found(@Nullable String version, @Nullable ClusterRecord record, ArbiterCalls.Beside beside) {
         pass((own, now) -> {
-            if (isOver && own.phase() == Phase.STARTING) {
+            if (beside.isOver() && own.phase() == Phase.STARTING) {
                 own.outdated("Cluster " + Long.toHexString(unnoted) + " is over, as the backup folder says");
             }
             unnoted = 0;
-            own.followed(isFollowed);
+            own.beside(beside.isFollowed(), beside.isForeign());
             own.found(version, record, now);
         });
     }
@@ -331,7 +331,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
                 claim,
                 done -> pass((own, now) -> {
                     built = done;
-                    own.built(done.backup(), done.loss(), now);
+                    own.built(done.backup(), done.loss(), done.wallMicros(), now);
                 }),
                 error -> pass((own, now) -> notBuilt(String.valueOf(error.getMessage()), now))));
     }
@@ -390,7 +390,7 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     /** Ends the cluster of its last voter, whose logs are closed, with this backup. */
     void close(StoredBackup last, Consumer<Boolean> then) {
-        boolean isRecorded = !isUnfit && core.canClose();
+        boolean isRecorded = !isUnfit && core.canClose(last.saved());
         whenClosed = isDone -> {
             if (isDone) {
                 last.endCluster(isRecorded, () -> then.accept(true));

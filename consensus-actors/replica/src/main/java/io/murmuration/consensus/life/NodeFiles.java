@@ -20,8 +20,9 @@ public interface NodeFiles {
      *
      * @param backup from which it continues; null for a replica or an empty store
      * @param loss where it comes from, if it may lack acknowledged writes; else empty
+     * @param wallMicros when the node began to build it
      */
-    record Built(@Nullable Saved backup, String loss) {}
+    record Built(@Nullable Saved backup, String loss, long wallMicros) {}
 
     Standing standing();
 

@@ -24,8 +24,10 @@ class RecordCallsTest {
             generation 2
             cluster c1
             state forming
+            began 8
             term 0
             leader 0
+            index 9
             lease 20000 30000
             quiet 1 2 3 4 5
             backup a.backup c0 5 6
@@ -49,6 +51,8 @@ class RecordCallsTest {
     void theStoredFormStays() {
         ClusterRecord next = ClusterRecord.after(ClusterRecord.after(null, 0xc0, -1), CLUSTER, 5);
         next.state = ClusterRecord.State.FORMING;
+        next.beganMicros = 8;
+        next.index = 9;
         next.leaseMillis = 20_000;
         next.waitMillis = 30_000;
         next.quiet = new QuietTimes(1, 2, 3, 4, 5);

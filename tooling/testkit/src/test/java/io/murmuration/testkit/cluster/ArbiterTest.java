@@ -362,13 +362,73 @@ class ArbiterTest {
     }
 
     @Test
-    void aRolloutOntoTheArbiterOfAnotherStoreStopsAtItsFirstInstance() throws IOException {
+    void theFilesOfAnotherStoreDoNotTakeBackupsOverThatHaveNoRecord() throws IOException {
+        try (Platform platform = platform(true, "expect = 1\nbackup { every = 1 s, keep = 2 }")) {
+            platform.start(1);
+            put(platform, "real");
+            platform.stop(platform.running);
+            Files.move(recordIn(folder), top.resolve("lost"));
+            List<Path> real = backups();
+            Instance trial = platform.start(1, elsewhere(true)).get(0);
+            platform.crash(platform.running);
+
+            Instance again = platform.restart(trial);
+            platform.pass(A_WHILE);
+
+            assertThatThrownBy(() -> platform.await(again.joined)).hasMessageContaining("the backups of another store");
+            platform.stop(platform.running);
+            assertThat(backups()).containsExactlyInAnyOrderElementsOf(real);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    private static Path recordIn(Path arbiter) throws IOException {
+        try (Stream<Path> all = Files.list(arbiter)) {
+            return all.filter(file -> file.toString().endsWith(".record@record"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** Returns the setting of instances with another arbiter. */
+    private String elsewhere(boolean leased) {
+        Path other = top.resolve("other");
+        return "murmuration.consensus." + (leased ? "arbiter.url" : "backup.dir") + " = \"" + other + "\"";
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 25})
+    void aMoveToAnArbiterThatWasTriedOnceGivesNoSecondClusterThatServesBesideTheFirst(int silentSeconds) {
         try (Platform platform = platform(true, "expect = 1")) {
+            platform.stop(platform.start(1));
+            List<Instance> real = platform.start(1, elsewhere(true));
+            put(platform, "real");
+            platform.cutFromNext(real, 1);
+
+            Instance moved = platform.launch(1, "").get(0);
+            platform.pass(Duration.ofSeconds(silentSeconds));
+            platform.cutOff(real, false);
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            if (silentSeconds < 15) {
+                assertThat(moved.waiting).contains("its record names cluster");
+                assertThat(read(platform, moved)).isEqualTo("real");
+            } else {
+                assertThat(moved.waiting).contains("was silent");
+                assertThat(writes(platform, moved, "beside")).isFalse();
+            }
+            assertThat(read(platform, real.get(0))).isEqualTo("real");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRolloutOntoTheArbiterOfAnotherStoreStopsAtItsFirstInstance(boolean leased) {
+        try (Platform platform = platform(leased, "expect = 1")) {
             platform.start(1);
             put(platform, "former");
             platform.stop(platform.running);
-            Path other = Files.createDirectory(top.resolve("other"));
-            platform.start(1, "murmuration.consensus.arbiter.url = \"" + other + "\"");
+            platform.start(1, elsewhere(leased));
 
             Instance moved = platform.launch(1, "").get(0);
             platform.pass(A_WHILE);
@@ -404,6 +464,76 @@ class ArbiterTest {
             platform.pass(A_WHILE.multipliedBy(4));
 
             assertThat(read(platform, outdated)).isEqualTo("new");
+        }
+    }
+
+    @Test
+    void anImageThatIsAsNewAsTheLastBackupGrantsNoLockThatTheOriginalHasGrantedSince() {
+        try (Platform platform = platform(true, "expect = 1\nbackup.every = 1 hour")) {
+            Instance voter = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            MemoryDirectory image = voter.disk.afterCrash();
+            Session session = platform.await(voter.coordination.openSession(Duration.ofSeconds(120)));
+            platform.await(voter.coordination.locks().in(session).lock("stock").acquireAsync());
+            platform.crash(platform.running);
+
+            Instance outdated = platform.restart(voter, image);
+            platform.pass(A_WHILE.multipliedBy(2));
+            var again = outdated.coordination.locks().lock("stock").acquireAsync().toCompletableFuture();
+            platform.pass(A_WHILE.multipliedBy(4));
+
+            assertThat(again).isNotDone();
+            assertThat(status(outdated).loss()).contains("the backup");
+            platform.pass(A_WHILE.multipliedBy(2));
+            assertThat(platform.await(again).isValid()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void anImageThatStopsInOrderDoesNotCloseTheRecordOfTheOriginal(int restarts) {
+        try (Platform platform = platform(true, "expect = 1")) {
+            Instance original = platform.start(1).get(0);
+            MemoryDirectory image = original.disk.afterCrash();
+            for (int restart = 0; restart < restarts; restart++) {
+                platform.crash(platform.running);
+                original = platform.restart(original);
+                platform.pass(A_WHILE);
+            }
+            put(platform, "new");
+            platform.pass(A_WHILE);
+            platform.cutFromNext(List.of(original), 1);
+            Instance copy = platform.launch(image);
+            platform.pass(Duration.ofSeconds(5));
+
+            platform.stop(List.of(copy));
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            assertThat(read(platform, original)).isEqualTo("new");
+            assertThat(status(original).generation()).isOne();
+        }
+    }
+
+    @Test
+    void aRestoredNodeThatFindsItsPredecessorRunningStopsForGood() {
+        try (Platform platform = platform(true, "expect = 1")) {
+            Instance serving = platform.start(1).get(0);
+            MemoryDirectory restored = serving.disk.afterCrash();
+            try (NodeDirectory directory = restored.open()) {
+                ClusterRecovery.recover(
+                        directory, 77, new ReplicaAddress(1, serving.name(), "node-1:1"), QuietTimes.LEAST);
+            }
+            Instance late = platform.launch(restored);
+            platform.pass(A_WHILE);
+            assertThat(writes(platform, serving, "later")).isTrue();
+            platform.crash(List.of(late));
+            platform.stop(List.of(serving));
+
+            Instance again = platform.restart(late);
+
+            assertThatThrownBy(() -> platform.await(again.joined)).hasMessageContaining("restore again");
+            platform.stop(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("later");
         }
     }
 

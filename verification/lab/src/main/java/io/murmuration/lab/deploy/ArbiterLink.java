@@ -85,14 +85,14 @@ final class ArbiterLink implements ArbiterCalls {
     }
 
     @Override
-    public void read(long unnoted, Answers answers) {
+    public void read(long cluster, long unnoted, Answers answers) {
         call(
                 () -> {
                     String version = arbiter.read(MemoryArbiter.RECORD)
                             .map(Arbiter.Stored::version)
                             .orElse(null);
                     ClusterRecord record = arbiter.record;
-                    return () -> answers.found(version, record, false, false);
+                    return () -> answers.found(version, record, new Beside(false, false, false));
                 },
                 answers::failed);
     }

@@ -149,7 +149,7 @@ final class PodFiles implements NodeFiles {
             boolean isWhole = pod.note != null && pod.note.kind() == Kind.SEALED;
             slowly(Count.FAULTS_IN_CLAIM, () -> {
                 continueLog(cluster, claim.quiet());
-                built.accept(new Built(null, isWhole ? "" : "the replica of " + pod));
+                built.accept(new Built(null, isWhole ? "" : "the replica of " + pod, world.wallMicros()));
             });
         };
         Consumer<Optional<Best>> fromBest = best -> slowly(Count.FAULTS_IN_CLAIM, () -> {
@@ -182,7 +182,8 @@ final class PodFiles implements NodeFiles {
         Origin origin = new Origin(world.wallMicros(), best.map(Best::name).orElse(""), isFinal);
         Acceptance alone = alone(claim.note().cluster(), node.random.nextLong(1, Long.MAX_VALUE), origin);
         begin(alone, first(alone, isFirst ? QuietTimes.NONE : claim.quiet()));
-        return new Built(best.map(Best::saved).orElse(null), isFirst || isFinal ? "" : "the backup " + origin.backup());
+        String loss = isFirst || isFinal ? "" : "the backup " + origin.backup();
+        return new Built(best.map(Best::saved).orElse(null), loss, origin.startMicros());
     }
 
     /** Makes a cluster of the log, as a person's recovery does. */

@@ -64,12 +64,12 @@ public final class FolderArbiter implements Arbiter {
     private final Space space;
     private volatile boolean warnedOfSync;
 
-    /** Creates the arbiter. The first call that adds or lists something creates the folder. */
     /** Measures a file system. */
     public interface Space {
         long freeBytes(Path folder) throws IOException;
     }
 
+    /** Creates the arbiter. The first call that adds or lists something creates the folder. */
     public FolderArbiter(Path folder) {
         this(folder, at -> Files.getFileStore(at).getUsableSpace());
     }
@@ -124,7 +124,7 @@ public final class FolderArbiter implements Arbiter {
 
     private Optional<String> create(String record, byte[] bytes) throws IOException {
         PrivateFiles.createFolder(folder);
-        deleteLeftovers(record, PREPARED, PREPARED_KEPT);
+        delete(Leftover.abandoned(leftovers(PREPARED), record, PREPARED_KEPT), record, PREPARED);
         String version = versionAfter(0);
         Path home = folder.resolve(record + RECORD);
         Path prepared = Files.createDirectory(unfinished(record, PREPARED));
@@ -220,7 +220,7 @@ public final class FolderArbiter implements Arbiter {
         Path temporary = unfinished(Arbiters.checkName(file), TEMPORARY);
         try {
             PrivateFiles.createFolder(folder);
-            deleteLeftovers(file, TEMPORARY, Leftover.FILES_KEPT);
+            delete(Leftover.abandoned(leftovers(TEMPORARY), file, Leftover.FILES_KEPT), file, TEMPORARY);
             try (OutputStream out = new BufferedOutputStream(
                     Files.newOutputStream(temporary, StandardOpenOption.CREATE_NEW), BUFFER_BYTES)) {
                 content.writeTo(out);
@@ -233,6 +233,17 @@ public final class FolderArbiter implements Arbiter {
         } finally {
             discard(temporary);
         }
+    }
+
+    /**
+     * Deletes the unfinished files of a name's family that have stopped growing, and returns their
+     * size. A writer that has only stalled then fails, so this is for a folder that lacks room.
+     */
+    public long deleteStalled(String name) throws IOException {
+        List<Path> stalled = Leftover.stalled(leftovers(TEMPORARY), name);
+        long bytes = stalled.stream().mapToLong(each -> each.toFile().length()).sum();
+        delete(stalled, name, TEMPORARY);
+        return bytes;
     }
 
     public long sizeOf(String file) throws IOException {
@@ -298,7 +309,7 @@ public final class FolderArbiter implements Arbiter {
         return folder.resolve(Leftover.familyOf(name) + "." + UUID.randomUUID() + kind);
     }
 
-    private void deleteLeftovers(String name, String kind, int kept) throws IOException {
+    private List<Leftover<Path>> leftovers(String kind) throws IOException {
         List<Leftover<Path>> all = new ArrayList<>();
         for (String each : namesIn(folder)) {
             if (each.endsWith(kind) && UNFINISHED.matcher(each).matches()) {
@@ -306,7 +317,11 @@ public final class FolderArbiter implements Arbiter {
                 all.add(new Leftover<>(path, each, path.toFile().lastModified()));
             }
         }
-        for (Path abandoned : Leftover.abandoned(all, name, kept)) {
+        return all;
+    }
+
+    private void delete(List<Path> leftovers, String name, String kind) {
+        for (Path abandoned : leftovers) {
             // After this rename, a stalled writer cannot put a half deleted record in place.
             Path taken = unfinished(name, kind);
             if (abandoned.toFile().renameTo(taken.toFile())) {

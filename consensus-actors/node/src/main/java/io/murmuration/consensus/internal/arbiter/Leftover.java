@@ -20,6 +20,9 @@ public record Leftover<T>(T handle, String name, long changedMillis) {
     /** What has not changed for this long has no writer. */
     private static final Duration ABANDONED = Duration.ofHours(1);
 
+    /** What has not changed for this long gives way to a backup that needs its room. */
+    private static final Duration STALLED = Duration.ofSeconds(5);
+
     private static final int FAMILY_LETTERS = 200;
 
     /**
@@ -27,12 +30,21 @@ public record Leftover<T>(T handle, String name, long changedMillis) {
      * Only names of its family count, so that clusters leave each other's work alone.
      */
     public static <T> List<T> abandoned(List<Leftover<T>> all, String name, int kept) {
+        return select(all, name, kept, ABANDONED);
+    }
+
+    /** Returns what that writer deletes if it lacks room. */
+    static <T> List<T> stalled(List<Leftover<T>> all, String name) {
+        return select(all, name, Integer.MAX_VALUE, STALLED);
+    }
+
+    private static <T> List<T> select(List<Leftover<T>> all, String name, int kept, Duration idle) {
         List<Leftover<T>> family = all.stream()
                 .filter(each -> familyOf(each.name()).equals(familyOf(name)))
                 .sorted(Comparator.<Leftover<T>>comparingLong(Leftover::changedMillis)
                         .reversed())
                 .toList();
-        long oldest = System.currentTimeMillis() - ABANDONED.toMillis();
+        long oldest = System.currentTimeMillis() - idle.toMillis();
         List<T> abandoned = new ArrayList<>();
         for (int place = 0; place < family.size(); place++) {
             if (place >= kept || family.get(place).changedMillis() < oldest) {

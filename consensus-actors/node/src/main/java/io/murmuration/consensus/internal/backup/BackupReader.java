@@ -95,7 +95,8 @@ public final class BackupReader {
                 "data follows its end");
     }
 
-    private Backup.Head head() throws IOException {
+    /** Reads only the beginning, which no checksum has confirmed then. */
+    Backup.Head head() throws IOException {
         if (in.readLong() != BackupWriter.MAGIC) {
             throw new IOException("this is not a backup");
         }

@@ -45,6 +45,10 @@ public record ClusterList(Arbiter arbiter, String file) {
         return place >= 0 && place < ids.size() - 1;
     }
 
+    boolean names(long cluster) throws IOException {
+        return read().contains(familyOf(cluster));
+    }
+
     /** Returns whether both are listed, and the first has begun after the second. */
     public boolean follows(long cluster, long former) throws IOException {
         return after(former).contains(familyOf(cluster));
@@ -83,7 +87,7 @@ public record ClusterList(Arbiter arbiter, String file) {
     }
 
     /** A recovery at running nodes keeps the high half of the id. */
-    private static String familyOf(long cluster) {
+    static String familyOf(long cluster) {
         return Long.toHexString(cluster >>> Integer.SIZE);
     }
 }

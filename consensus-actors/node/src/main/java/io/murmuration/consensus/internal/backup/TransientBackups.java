@@ -59,6 +59,9 @@ public final class TransientBackups {
     private final BackupNames names;
     private final int kept;
 
+    /** The backup that the record of this node's cluster has named last; null for none. */
+    private volatile @Nullable Saved named;
+
     /**
      * Creates the representation of the backups without reading them.
      *
@@ -239,9 +242,36 @@ public final class TransientBackups {
      * @param recorded the cluster in the record as last read; 0 for none
      */
     public void refuseIfForeign(Backup backup, long recorded) throws IOException {
-        long now = recorded(recorded);
-        if (now != backup.head().clusterId() && now != recorded) {
+        long cluster = backup.head().clusterId();
+        long now = recorded(0);
+        if (now == 0 && areOfOthers(cluster)) {
+            throw new IOException(arbiter + " has no record, and the backups of another store");
+        } else if (now != 0 && now != cluster && now != recorded) {
             throw new IOException("the record in " + arbiter + " names another cluster now");
+        }
+    }
+
+    /** Notes which backup belongs to this node's store, in case the record gets lost. */
+    public void recordNames(@Nullable Saved backup) {
+        named = backup;
+    }
+
+    /**
+     * Returns whether there are backups, and nothing shows that a cluster continues them. Its own
+     * would outrank and replace them. Where there is a record, that decides.
+     */
+    public boolean areOfOthers(long cluster) throws IOException {
+        Set<String> there = list();
+        String newest = written(there).stream().max(order(there)).map(Entry::name).orElse(null);
+        Saved own = named;
+        if (newest == null || (own != null && own.file().equals(newest)) || clusters().names(cluster)) {
+            return false;
+        }
+        try (InputStream in = stream(newest)) {
+            long writer = new BackupReader(in).head().clusterId();
+            return !ClusterList.familyOf(writer).equals(ClusterList.familyOf(cluster));
+        } catch (IOException e) {
+            throw new IOException("the backup " + locate(newest) + " cannot be read: " + FileErrors.text(e), e);
         }
     }
 
@@ -266,19 +296,23 @@ public final class TransientBackups {
     }
 
     /**
-     * Deletes the oldest backups of a folder, but never the newest, until one of twice its size
-     * fits beside the record. A final backup can be tried only once, and the store ends with it.
+     * Deletes the leftovers of a folder and then its oldest backups, but never the newest, until
+     * one of twice its size fits beside the record. A final backup can be tried only once, and the
+     * store ends with it.
      *
      * @param failed whether a backup did not fit: then one is deleted in any case
      */
     private void makeRoom(List<Entry> older, boolean failed) {
-        if (!(arbiter instanceof FolderArbiter folder) || older.size() < 2) {
+        if (!(arbiter instanceof FolderArbiter folder)) {
             return;
         }
         try {
-            long wanted = 2 * folder.sizeOf(older.get(older.size() - 1).name()) + Arbiters.RECORD_BYTES;
+            long newest = older.isEmpty() ? 0 : folder.sizeOf(older.get(older.size() - 1).name());
             // Some file systems show freed space only later.
-            long missing = Math.max(failed ? 1 : 0, wanted - folder.freeBytes());
+            long missing = Math.max(failed ? 1 : 0, 2 * newest + Arbiters.RECORD_BYTES - folder.freeBytes());
+            if (missing > 0 || older.isEmpty()) {
+                missing -= folder.deleteStalled(names.prefix());
+            }
             int before = older.size();
             while (missing > 0 && older.size() > 1) {
                 missing -= folder.sizeOf(older.get(0).name());

@@ -83,15 +83,17 @@ final class ArbiterClient implements ArbiterCalls {
     }
 
     @Override
-    public void read(long unnoted, Answers answers) {
+    public void read(long cluster, long unnoted, Answers answers) {
         call(answers, () -> {
             Arbiter.Stored stored = arbiter.read(backups.prefix() + "record").orElse(null);
             ClusterRecord record = stored == null ? null : ClusterRecord.decode(stored.bytes());
             boolean isNamed = record != null && record.cluster() == unnoted;
             boolean isOver = unnoted != 0 && !isNamed && backups.clusters().isOver(unnoted);
             boolean isFollowed = record != null && backups.clusters().isFollowed(record.cluster());
+            boolean isForeign = record == null && cluster != 0 && backups.areOfOthers(cluster);
+            Beside beside = new Beside(isOver, isFollowed, isForeign);
             testAtFirst();
-            return () -> answers.found(stored == null ? null : stored.version(), record, isOver, isFollowed);
+            return () -> answers.found(stored == null ? null : stored.version(), record, beside);
         });
     }
 
@@ -147,6 +149,9 @@ final class ArbiterClient implements ArbiterCalls {
         whyNoBackup = known.whyNoBackup();
         ClusterRecord record = known.record();
         recorded = record == null ? 0 : record.cluster();
+        if (record != null && !known.isUnrecorded()) {
+            backups.recordNames(record.backup());
+        }
         watch.publish(new ArbiterWatch.Status(
                 place(),
                 record == null ? 0 : record.generation(),

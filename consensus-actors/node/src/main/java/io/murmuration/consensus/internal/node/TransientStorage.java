@@ -144,7 +144,7 @@ final class TransientStorage {
     /** Replaces the files by those of a cluster whose only voter is this node. Logs are closed. */
     Built build(Claim claim, ReplicaAddress self, long wallMicros) throws IOException {
         return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
-                ? fromReplica(claim, self)
+                ? fromReplica(claim, self, wallMicros)
                 : fromBackup(claim, self, wallMicros));
     }
 
@@ -162,7 +162,7 @@ final class TransientStorage {
         }
     }
 
-    private Built fromReplica(Claim claim, ReplicaAddress self) {
+    private Built fromReplica(Claim claim, ReplicaAddress self, long wallMicros) {
         GenerationNote before = directory.note();
         directory.nextNote(claim.note());
         try {
@@ -170,7 +170,7 @@ final class TransientStorage {
                     ClusterRecovery.recover(directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()));
             GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
             if (kind == GenerationNote.Kind.SEALED) {
-                return new Built(null, "");
+                return new Built(null, "", wallMicros);
             }
             String loss = kind == GenerationNote.Kind.RESTORED
                     ? "what an admin has restored or recovered on " + self.node()
@@ -179,7 +179,7 @@ final class TransientStorage {
                                     ? ""
                                     : ", whose last entry was written at " + done.newest());
             LOG.warn("a cluster is built that may lack the newest writes: from={} files={}", loss, done.keptIn());
-            return new Built(null, loss);
+            return new Built(null, loss, wallMicros);
         } finally {
             directory.nextNote(GenerationNote.RESTORED);
         }
@@ -198,7 +198,7 @@ final class TransientStorage {
         accept(alone);
         directory.note(claim.note());
         createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()));
-        return new Built(found.map(Best::saved).orElse(null), logOrigin(origin, found, isFirst));
+        return new Built(found.map(Best::saved).orElse(null), logOrigin(origin, found, isFirst), wallMicros);
     }
 
     private <T> T whileOpen(Callable<T> work) throws IOException {

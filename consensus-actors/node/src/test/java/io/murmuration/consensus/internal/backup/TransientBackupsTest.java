@@ -19,8 +19,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -281,6 +283,45 @@ class TransientBackupsTest {
 
         assertThatIOException().isThrownBy(() -> shop(9).refuseIfForeign(backup(8, 1), 8));
         assertThat(files()).contains(name(real));
+    }
+
+    @Test
+    void withoutARecordOnlyAClusterThatContinuesTheBackupsAddsToThem() throws IOException {
+        long real = 5L << 32;
+        long other = 8L << 32;
+        TransientBackups backups = shop(9);
+        assertThat(backups.areOfOthers(other)).isFalse();
+        Written written = backups.save(backup(real, 0), bytes -> {});
+
+        assertThat(backups.areOfOthers(real + 1)).isFalse();
+        assertThatIOException()
+                .isThrownBy(() -> backups.refuseIfForeign(backup(other, 1), 0))
+                .withMessageContaining("the backups of another store");
+        backups.recordNames(written.saved());
+        assertThat(backups.areOfOthers(other)).isFalse();
+        backups.clusters().began(other);
+        assertThat(shop(9).areOfOthers(other)).isFalse();
+    }
+
+    @Test
+    void whatACrashHasLeftMakesRoomBeforeAnyBackupDoes() throws IOException {
+        Path first = save(shop(9), backup(1, 1));
+        Path second = save(shop(9), backup(2, 2));
+        Path left = unfinished("murmuration-shop", -60);
+        Path growing = unfinished("murmuration-shop", 3_600);
+        Path ofOthers = unfinished("murmuration-other", -60);
+        save(shop(9), backup(3, 3));
+        assertThat(left).exists();
+
+        save(withFree(Arbiters.RECORD_BYTES), backup(4, 4));
+
+        assertThat(left).doesNotExist();
+        assertThat(List.of(first, second, growing, ofOthers)).allMatch(Files::exists);
+    }
+
+    private Path unfinished(String family, long changedInSeconds) throws IOException {
+        Path file = Files.write(folder.resolve(family + "." + UUID.randomUUID() + ".tmp"), new byte[100_000]);
+        return Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(changedInSeconds)));
     }
 
     private TransientBackups withFree(long bytes) {

@@ -1,0 +1,49 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.MILLI;
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.ReplicaFacts;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Lets other voters lead, as they may reach the arbiter where this node does not. */
+final class LeadPassing {
+
+    /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
+    private static final long UNLEASED_LEAD_NANOS = 120 * SECOND;
+
+    private final RecordCalls calls;
+    private final Arbitration.Effects effects;
+    private final RandomGenerator random;
+    private long workedNanos;
+
+    LeadPassing(RecordCalls calls, Arbitration.Effects effects, RandomGenerator random, long now) {
+        this.calls = calls;
+        this.effects = effects;
+        this.random = random;
+        workedNanos = now;
+    }
+
+    void look(List<ReplicaFacts> replicas, long now) {
+        ClusterRecord record = calls.record();
+        boolean leads = replicas.stream().anyMatch(ReplicaFacts::leads);
+        long patience = record != null && record.leaseMillis > 0 ? record.leaseMillis * MILLI / 4 : UNLEASED_LEAD_NANOS;
+        if (!leads || calls.problem().isEmpty()) {
+            workedNanos = now;
+        } else if (now - workedNanos >= patience) {
+            workedNanos = now;
+            for (ReplicaFacts each : replicas) {
+                List<Long> others = each.voters().stream()
+                        .map(ReplicaAddress::replica)
+                        .filter(voter -> voter != each.replica())
+                        .sorted()
+                        .toList();
+                if (each.leads() && !others.isEmpty()) {
+                    effects.transfer(each.group(), others.get(random.nextInt(others.size())));
+                }
+            }
+        }
+    }
+}

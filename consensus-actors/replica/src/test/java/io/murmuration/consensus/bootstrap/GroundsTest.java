@@ -1,0 +1,72 @@
+package io.murmuration.consensus.bootstrap;
+
+import static io.murmuration.consensus.bootstrap.RecordCalls.MILLI;
+import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.bootstrap.Arbitration.Situation;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.recovery.Survey;
+import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.NodeId;
+import io.murmuration.membership.member.Tags;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class GroundsTest {
+
+    private static final Address OWN = new Address("127.0.0.1", 7100);
+
+    private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
+    private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
+    private final Grounds grounds = new Grounds(new Arbitration.Settings(1, 0, 1, 1, 0, 300 * MILLI), calls);
+
+    private String whyNot(long now, Address... seeds) {
+        Attributes attributes = new Attributes(1, OWN, Map.of(), Tags.none(), 1, 1);
+        Member self = new Member(new NodeId("a", 1), 0, MemberState.ALIVE, attributes);
+        NodeAdvertisement said = new NodeAdvertisement(
+                        "a:1", 0, 0, true, 1, NodeAdvertisement.State.EMPTY, FeatureLevel.NEWEST)
+                .as(NodeAdvertisement.Kind.TRANSIENT);
+        Fleet fleet = new Fleet("a", List.of(new Fleet.Instance(self, said)));
+        return grounds.whyNot(new Situation(0, List.of(), fleet, new Survey(List.of())), List.of(seeds), false, now);
+    }
+
+    @Test
+    void aSlowCallDoesNotBeginTheTurnOfANodeAnew() {
+        calls.read(0);
+        calls.found(null, null, 0);
+        assertThat(whyNot(0, OWN)).contains("prepares");
+
+        calls.read(0);
+        calls.look(SECOND);
+        calls.look(2 * SECOND);
+        assertThat(whyNot(2 * SECOND, OWN)).contains("waits for the arbiter");
+        calls.found(null, null, 2_200 * MILLI);
+
+        assertThat(whyNot(2_200 * MILLI, OWN)).isEmpty();
+    }
+
+    @Test
+    void aSilentAddressDelaysAClaimForFifteenSecondsUnlessAVoterOfTheRecordHadIt() {
+        ClusterRecord closed = ClusterRecord.after(null, 5, 1);
+        closed.state = ClusterRecord.State.CLOSED;
+        Address voter = new Address("127.0.0.2", 7100);
+        Address other = new Address("127.0.0.3", 7100);
+        closed.voters.add(voter);
+        calls.read(0);
+        calls.found("v", closed, 0);
+
+        assertThat(whyNot(0, OWN, voter)).isEmpty();
+        assertThat(whyNot(0, OWN, other)).contains("127.0.0.3:7100, where no instance has answered");
+        calls.read(15 * SECOND);
+        calls.found("v", closed, 15 * SECOND);
+        assertThat(whyNot(15 * SECOND, OWN, other)).isEmpty();
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.murmuration.consensus.life;
+
+import org.jspecify.annotations.NullMarked;
