@@ -78,10 +78,11 @@ final class Quiet {
     boolean begin(Applied at, QuietTimes held, RevisionContinuation succession) {
         boolean coversAll = !succession.complete() && !succession.quiet().equals(QuietTimes.NONE);
         QuietTimes times = QuietTimes.of(Kind.ZOOKEEPER, held.zookeeper());
-        if (coversAll) {
+        if (!succession.withOlder()) {
             // The wait for the known leases may have changed a key that changes again.
             store.keys().finish();
-            times = held.max(succession.quiet());
+            // A lock keeps a delay of its own, but the key of a lease leaves nothing behind.
+            times = coversAll ? held.max(succession.quiet()) : times.max(QuietTimes.of(Kind.ETCD, held.etcd()));
         }
         if (!succession.complete()
                 && succession.quiet().zookeeper() == 0

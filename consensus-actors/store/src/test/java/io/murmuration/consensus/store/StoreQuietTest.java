@@ -237,6 +237,21 @@ class StoreQuietTest {
     }
 
     @Test
+    void aCompleteStateWaitsForALongLeaseWhoseKeyHasTheFormOfALock() {
+        long lease = lease(120_000);
+        apply(put("short", lease(30_000)));
+        apply(put("job/" + Long.toHexString(lease), lease));
+        apply(put("cached", lease(HOUR)));
+        follow(true, RECORDED);
+        assertThat(left()).isEqualTo(QuietTimes.of(Kind.ETCD, 120_000));
+
+        pass(120_000);
+        apply(put("shedlock/report", lease(600_000)));
+        follow(true, QuietTimes.NONE);
+        assertThat(left()).isEqualTo(QuietTimes.of(Kind.ETCD, 600_000));
+    }
+
+    @Test
     void noSnapshotAndNoOtherClaimShortensAQuietTime() {
         follow(false, RECORDED);
         pass(2_000);
