@@ -3,6 +3,7 @@ package io.murmuration.lab.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
@@ -52,13 +53,21 @@ public final class SeedPool {
     /** Runs the seeds; returns how many were run. */
     long run() {
         List<Thread> workers = new ArrayList<>();
+        AtomicReference<Throwable> failure = new AtomicReference<>();
         for (int i = 0; i < limits.threads; i++) {
             Thread worker = new Thread(this::work, "seeds-" + i);
             worker.setDaemon(true);
+            worker.setUncaughtExceptionHandler((thread, error) -> {
+                failure.compareAndSet(null, error);
+                skipFrom.set(Long.MIN_VALUE);
+            });
             workers.add(worker);
             worker.start();
         }
         workers.forEach(SeedPool::join);
+        if (failure.get() != null) {
+            throw new IllegalStateException("a seed did not end: the report would be incomplete", failure.get());
+        }
         return done.get();
     }
 
