@@ -41,7 +41,7 @@ public interface ArbiterCalls {
     /**
      * Reads the record.
      *
-     * @param cluster of the node; 0 for none
+     * @param cluster that would create a missing record without a claim; 0 for none
      * @param unnoted the cluster of files that no record has named; 0 for none
      */
     void read(long cluster, long unnoted, Answers answers);

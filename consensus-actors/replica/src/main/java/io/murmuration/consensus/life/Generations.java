@@ -221,7 +221,8 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     @Override
     public void read() {
-        arbiter.read(life.cluster(), unnoted, this);
+        boolean mayAdopt = core.phase() == Phase.STARTING || core.phase() == Phase.SERVING;
+        arbiter.read(mayAdopt ? life.cluster() : 0, unnoted, this);
     }
 
     @Override

@@ -45,6 +45,9 @@ final class ArbiterClient implements ArbiterCalls {
     /** The cluster in the record as last read; 0 for none. */
     private volatile long recorded;
 
+    /** The cluster that has found no backups of others; 0 for none. */
+    private volatile long heir;
+
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
         this.node = node;
         this.arbiter = arbiter;
@@ -90,11 +93,17 @@ final class ArbiterClient implements ArbiterCalls {
             boolean isNamed = record != null && record.cluster() == unnoted;
             boolean isOver = unnoted != 0 && !isNamed && backups.clusters().isOver(unnoted);
             boolean isFollowed = record != null && backups.clusters().isFollowed(record.cluster());
-            boolean isForeign = record == null && cluster != 0 && backups.areOfOthers(cluster);
+            boolean isForeign = record == null && cluster != 0 && areBackupsForeign(cluster);
             Beside beside = new Beside(isOver, isFollowed, isForeign);
             testAtFirst();
             return () -> answers.found(stored == null ? null : stored.version(), record, beside);
         });
+    }
+
+    /** This takes several calls, after which the answer of a slow arbiter is too old to act on. */
+    private boolean areBackupsForeign(long cluster) throws IOException {
+        heir = heir == cluster || !backups.areOfOthers(cluster) ? cluster : 0;
+        return heir != cluster;
     }
 
     /** An arbiter that can only be read still says which cluster is current. */
