@@ -102,6 +102,14 @@ public final class Backup {
         return new Group(store.group(), store.index(), store.term(), store.version());
     }
 
+    /** Returns how far each of its groups is. */
+    @InternalApi
+    public List<Group> positions() {
+        return groups.stream()
+                .map(each -> new Group(each.group(), each.index(), each.term(), each.version()))
+                .toList();
+    }
+
     /** Writes the backup; possible only once. The stream is flushed, and stays open. */
     public Summary writeTo(OutputStream out) throws IOException {
         if (isWritten.getAndSet(true)) {

@@ -130,8 +130,8 @@ public record CoordinationStats(
      * The scheduled backups of this node.
      *
      * @param failed that could not be written
-     * @param newest when the newest one was written; the epoch if there was none since the node
-     *     started
+     * @param newest when the newest one was written, or last found to have everything; the epoch if
+     *     there was none since the node started
      */
     public record Backups(long written, long failed, Instant newest) {
 

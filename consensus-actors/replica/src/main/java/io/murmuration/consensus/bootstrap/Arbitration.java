@@ -154,8 +154,10 @@ public final class Arbitration implements Permit {
     }
 
     private static final String MISSING =
-            "its record is missing: mount the folder, or restore the tables. If the record is lost, stop all"
-                    + " instances, and start new ones with empty data directories";
+            "its record is missing: mount the folder, or restore the tables. To move datasource to another database,"
+                    + " replace all instances with ones that have its JDBC URL as arbiter.url, and then once more with"
+                    + " datasource. If the record is lost, stop all instances, and start new ones with empty data"
+                    + " directories";
 
     private static final String SHARED = ": give deployments that share an arbiter different cluster names, or delete"
             + " the record and the backups of a store that is over";

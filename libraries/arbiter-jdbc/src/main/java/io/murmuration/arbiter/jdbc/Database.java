@@ -45,12 +45,24 @@ final class Database {
     /** How long it may be silent about a file. It deletes all rows of one in one statement. */
     static final int FILE_SECONDS = 120;
 
+    /** The database has no space for what a statement writes. */
+    static final class Full extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private Full(String message) {
+            super(message);
+        }
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
     private static final int LOGINS = 1_000;
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
     private static final List<String> CREATED_BY_ANOTHER = List.of("23505", "42P07", "42710", "42S01");
     private static final List<String> ROLLED_BACK = List.of("40001", "40P01");
+
+    /** MariaDB's codes for a full disk and a full table, which have no state of their own. */
+    private static final List<Integer> FULL_IN_MARIADB = List.of(1021, 1114);
 
     private final String shown;
     private final Secrets secrets;
@@ -77,6 +89,14 @@ final class Database {
     IOException failure(String reason) {
         return new IOException("the arbiter " + shown + " cannot be used (" + reason
                 + "): check that the database runs, and that this user may create and change the tables murmuration_*");
+    }
+
+    private IOException failure(Exception e) {
+        boolean isFull = stateOf(e).equals("53100")
+                || (e instanceof SQLException sql && FULL_IN_MARIADB.contains(sql.getErrorCode()));
+        return isFull
+                ? new Full("the arbiter " + shown + " is full (" + secrets.text(e) + "): give the database more space")
+                : failure(secrets.text(e));
     }
 
     /**
@@ -166,6 +186,23 @@ final class Database {
             });
         }
 
+        /**
+         * Has PostgreSQL reuse the space of deleted chunks now, if this user owns them. Otherwise
+         * its autovacuum does that later, as MariaDB's purge does within moments.
+         */
+        void vacuum() {
+            try {
+                String owns = "SELECT 1 FROM pg_class WHERE oid = 'murmuration_chunks'::regclass"
+                        + " AND pg_has_role(relowner, 'USAGE')";
+                if (run(Dialect::of) == Dialect.POSTGRESQL
+                        && !query(owns, row -> true).isEmpty()) {
+                    update("VACUUM murmuration_chunks");
+                }
+            } catch (IOException e) {
+                LOG.warn("the space of deleted backups is not free yet: reason={}", e.getMessage());
+            }
+        }
+
         private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
             try (PreparedStatement statement = connection.prepareStatement(sql)) {
                 return fill(statement, values).executeUpdate() > 0;
@@ -198,7 +235,7 @@ final class Database {
                     }
                     close();
                     if (!wasIdle || !isLost(e)) {
-                        throw failure(secrets.text(e));
+                        throw failure(e);
                     }
                 }
             }

@@ -29,6 +29,11 @@ final class JdbcArbiter implements Arbiter {
 
     private static final int CHUNK_BYTES = 256 << 10;
 
+    /** A database frees the space of deleted rows in the background. A write waits this long. */
+    private static final int PAUSES_FOR_SPACE = 20;
+
+    private static final long PAUSE_MILLIS = 250;
+
     private final Database database;
     private final Session records;
     private final ReentrantLock turn = new ReentrantLock(true);
@@ -110,49 +115,108 @@ final class JdbcArbiter implements Arbiter {
     @Override
     public void put(String file, Content content) throws IOException {
         Arbiters.checkName(file);
-        String id = UUID.randomUUID().toString();
         try (Session session = database.session(Database.FILE_SECONDS)) {
-            deleteLeftovers(session, file);
-            session.insert(
-                    "INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)",
-                    id,
-                    file,
-                    System.currentTimeMillis());
+            new Upload(session, file, content).store();
+        }
+    }
+
+    /** Writes one file. In a full database it makes room, and goes on with the same row. */
+    private final class Upload {
+
+        private final String id = UUID.randomUUID().toString();
+        private final Session session;
+        private final String file;
+        private final Content content;
+
+        Upload(Session session, String file, Content content) {
+            this.session = session;
+            this.file = file;
+            this.content = content;
+        }
+
+        void store() throws IOException {
+            deleteLeftovers(Leftover.FILES_KEPT);
+            insert("INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)", id, file, System.currentTimeMillis());
             try {
-                int chunks = Parts.split(content, CHUNK_BYTES, (place, bytes, length, last) -> {
-                    session.insert(
-                            "INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)",
-                            id,
-                            place,
-                            Arrays.copyOf(bytes, length));
-                    session.update(
-                            "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id);
-                });
+                int chunks = Parts.split(
+                        content, CHUNK_BYTES, (place, bytes, length, last) -> add(place, Arrays.copyOf(bytes, length)));
                 if (!session.update("UPDATE murmuration_files SET chunks = ? WHERE id = ?", chunks, id)) {
                     throw new IOException(locate(file) + " was deleted before it was whole: write it again");
                 }
             } catch (IOException | RuntimeException e) {
                 try {
-                    deleteUnfinished(session, id);
+                    deleteUnfinished(id);
+                    if (e instanceof Database.Full) {
+                        session.vacuum();
+                    }
                 } catch (IOException stays) {
                     e.addSuppressed(stays);
                 }
                 throw e;
             }
         }
-    }
 
-    private static void deleteLeftovers(Session session, String file) throws IOException {
-        List<Leftover<String>> unfinished = session.query(
-                "SELECT id, name, changed FROM murmuration_files WHERE chunks IS NULL",
-                row -> new Leftover<>(row.getString(1), row.getString(2), row.getLong(3)));
-        for (String id : Leftover.abandoned(unfinished, file, Leftover.FILES_KEPT)) {
-            deleteUnfinished(session, id);
+        private void add(int place, byte[] chunk) throws IOException {
+            insert("INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)", id, place, chunk);
+            session.update("UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id);
+            if (place == 0) {
+                // A vacuum needs maps of the table. Once the disk is full, it cannot create them.
+                session.vacuum();
+            }
         }
-    }
 
-    private static void deleteUnfinished(Session session, String id) throws IOException {
-        session.update("DELETE FROM murmuration_files WHERE id = ? AND chunks IS NULL", id);
+        private void insert(String intoAndValues, Object... values) throws IOException {
+            try {
+                session.insert(intoAndValues, values);
+            } catch (Database.Full full) {
+                // What nobody can read goes before a whole file does.
+                boolean fits = fitsSoon(deleteLeftovers(0) ? PAUSES_FOR_SPACE : 1, intoAndValues, values)
+                        || (content.makeRoom() && fitsSoon(PAUSES_FOR_SPACE, intoAndValues, values));
+                if (!fits) {
+                    throw full;
+                }
+            }
+        }
+
+        private boolean fitsSoon(int pauses, String intoAndValues, Object[] values) throws IOException {
+            session.vacuum();
+            for (int left = pauses; left > 0; left--) {
+                pause();
+                try {
+                    session.insert(intoAndValues, values);
+                    return true;
+                } catch (Database.Full still) {
+                    // The caller reports the first failure.
+                }
+            }
+            return false;
+        }
+
+        private void pause() throws InterruptedIOException {
+            try {
+                Thread.sleep(PAUSE_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while waiting for space in the arbiter " + database);
+            }
+        }
+
+        /** Returns whether there were any. */
+        private boolean deleteLeftovers(int kept) throws IOException {
+            List<Leftover<String>> unfinished = session.query(
+                    "SELECT id, name, changed FROM murmuration_files WHERE chunks IS NULL AND id <> ?",
+                    row -> new Leftover<>(row.getString(1), row.getString(2), row.getLong(3)),
+                    id);
+            List<String> abandoned = Leftover.abandoned(unfinished, file, kept);
+            for (String each : abandoned) {
+                deleteUnfinished(each);
+            }
+            return !abandoned.isEmpty();
+        }
+
+        private void deleteUnfinished(String which) throws IOException {
+            session.update("DELETE FROM murmuration_files WHERE id = ? AND chunks IS NULL", which);
+        }
     }
 
     private record Whole(String id, int chunks) {}

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.ClusterRecovery;
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Bytes;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -728,6 +730,69 @@ class ArbiterTest {
             assertThat(told).anyMatch(each -> each.toString().contains("the record of another store"));
             platform.stop(platform.running);
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("real");
+        }
+    }
+
+    @Test
+    void onlyAChangeOrALostBackupIsWrittenAndTheNewestStillCountsAsNew() throws IOException {
+        Duration minutes = Duration.ofSeconds(130);
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.atStart = each -> each.coordination.run(Memo.REPLICATED);
+            Instance only = platform.start(1).get(0);
+            put(platform, "first");
+            platform.pass(minutes);
+            List<Path> idle = backups();
+            CoordinationStats.Backups before = platform.await(only.coordination.stats()).backups();
+
+            platform.pass(minutes);
+            CoordinationStats.Backups after = platform.await(only.coordination.stats()).backups();
+            assertThat(backups()).hasSameElementsAs(idle);
+            assertThat(after.written()).isEqualTo(before.written());
+            assertThat(after.newest()).isAfter(before.newest());
+
+            platform.await(only.coordination.ask(Memo.REPLICATED).apply("only the group changes"));
+            platform.pass(minutes);
+            assertThat(backups()).hasSize(idle.size() + 1);
+
+            Files.writeString(Collections.max(backups()), "damaged");
+            platform.pass(minutes);
+            assertThat(backups()).hasSize(idle.size() + 2);
+
+            for (Path each : backups()) {
+                Files.delete(each);
+            }
+            platform.pass(minutes);
+            assertThat(backups()).hasSize(1);
+
+            put(platform, "second");
+            platform.pass(minutes);
+            platform.crash(platform.running);
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("second");
+        }
+    }
+
+    /** The link stands for {@code datasource}, whose text does not say where it leads. */
+    @Test
+    void anArbiterMovesBehindItsNameByWayOfItsOwnAddress() throws IOException {
+        try (Platform platform = platform(true, "expect = 1")) {
+            platform.start(2);
+            put(platform, "kept");
+            folder = Files.createDirectory(top.resolve("other"));
+            mount(folder);
+            platform.pass(A_WHILE.multipliedBy(2));
+            assertThat(status(newest(platform)).problem()).contains("its JDBC URL");
+
+            for (String setting : List.of(direct(true), "")) {
+                for (Instance each : List.copyOf(platform.running)) {
+                    platform.launch(1, setting);
+                    platform.pass(A_WHILE);
+                    platform.stop(List.of(each));
+                    platform.pass(A_WHILE);
+                }
+            }
+
+            assertThat(read(platform, newest(platform))).isEqualTo("kept");
+            assertThat(platform.running).allMatch(each -> status(each).problem().isEmpty());
         }
     }
 

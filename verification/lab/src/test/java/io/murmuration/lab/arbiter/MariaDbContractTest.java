@@ -30,7 +30,7 @@ class MariaDbContractTest extends SqlContract {
                 .awaitSuccess();
         Path first = Files.writeString(
                 folder.resolve("first.sql"),
-                "GRANT ALL ON *.* TO test@'127.0.0.1' IDENTIFIED BY '" + PASSWORD + "';\n");
+                "GRANT ALL ON *.* TO test@'127.0.0.1' IDENTIFIED BY '" + PASSWORD + "' WITH GRANT OPTION;\n");
         port = LocalServer.freePorts(1).get(0);
         server = new LocalServer(
                 folder,
@@ -68,6 +68,18 @@ class MariaDbContractTest extends SqlContract {
     @Override
     String administration() {
         return "jdbc:mariadb://127.0.0.1:" + port + "/?sslMode=disable&user=test&password=" + PASSWORD;
+    }
+
+    @Override
+    List<String> fullAt(int chunks) {
+        return List.of("CREATE TRIGGER quota BEFORE INSERT ON murmuration_chunks FOR EACH ROW"
+                + " IF (SELECT COUNT(*) FROM murmuration_chunks) >= " + chunks
+                + " THEN SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1114; END IF");
+    }
+
+    @Override
+    String createUser(String name) {
+        return "CREATE USER " + name + " IDENTIFIED BY '" + PASSWORD + "'";
     }
 
     @Override

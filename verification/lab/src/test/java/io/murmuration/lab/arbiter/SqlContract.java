@@ -6,21 +6,33 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.murmuration.arbiter.jdbc.ArbiterDataSource;
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.backup.TransientBackups;
+import io.murmuration.consensus.machine.Chunks;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The further tests of an arbiter in a SQL database. */
 abstract class SqlContract extends ServerContract {
+
+    private static final String MANUAL = "docs/operation/arbiter.md";
 
     private String database;
 
@@ -29,6 +41,12 @@ abstract class SqlContract extends ServerContract {
 
     /** Returns a URL with which databases can be created. */
     abstract String administration();
+
+    /** Returns the statements after which a table of this many chunks is full. */
+    abstract List<String> fullAt(int chunks);
+
+    /** Returns the statement that creates a user, who has no rights. */
+    abstract String createUser(String name);
 
     String options() {
         return "";
@@ -46,7 +64,7 @@ abstract class SqlContract extends ServerContract {
         }
     }
 
-    private long count(String rows) throws IOException {
+    long count(String rows) throws IOException {
         try (Connection connection = DriverManager.getConnection(url(port(), "test"));
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT COUNT(*) FROM " + rows)) {
@@ -91,6 +109,82 @@ abstract class SqlContract extends ServerContract {
             assertThatIOException().isThrownBy(in::readAllBytes).withMessageContaining("deleted while it was read");
         }
         assertThat(count("murmuration_chunks")).isZero();
+    }
+
+    void execute(List<String> statements) throws SQLException {
+        for (String sql : statements) {
+            execute(url(port(), "test"), sql);
+        }
+    }
+
+    @Test
+    void aUserWithOnlyTheRightsOfTheManualDoesEverything() throws Exception {
+        arbiter.read("r");
+        execute(List.of(createUser("shop")));
+        execute(Files.readAllLines(Path.of(System.getProperty("murmuration.root", "../.."), MANUAL)).stream()
+                .filter(line -> line.startsWith("GRANT "))
+                .toList());
+        Arbiter plain = closedLater(connect(port(), "shop"));
+
+        Arbiters.test(plain, "test");
+        plain.put("f", out -> out.write(random(LARGE)));
+        try (InputStream in = plain.get("f")) {
+            assertThat(in.readAllBytes()).isEqualTo(random(LARGE));
+        }
+        assertThat(plain.list("")).containsExactly("f");
+        plain.delete("f");
+        assertThat(count("murmuration_chunks")).isZero();
+
+        execute(List.of("DROP TABLE murmuration_chunks"));
+        assertThatIOException().isThrownBy(() -> plain.put("g", out -> {})).withMessageContaining("may create");
+    }
+
+    /** Stores a backup of four chunks. */
+    static String save(TransientBackups backups, long revision) throws IOException {
+        Iterator<byte[]> parts = List.of(random(900_000)).iterator();
+        Chunks content = () -> parts.hasNext() ? parts.next() : null;
+        Backup backup = new Backup(
+                new Backup.Head(1, "n1", Instant.EPOCH, true, List.of()),
+                List.of(new FrozenGroup(Coordination.STORE, revision, 1, revision, content)));
+        return backups.save(backup, bytes -> {}).saved().file();
+    }
+
+    @Test
+    void theOldestBackupsMakeRoomInAFullDatabaseSoThatNoneFails() throws Exception {
+        TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
+        List<String> saved = new ArrayList<>(List.of(save(backups, 1)));
+        execute(fullAt(14));
+
+        for (int revision = 2; revision <= 8; revision++) {
+            saved.add(save(backups, revision));
+        }
+
+        assertThat(arbiter.list("")).isEqualTo(saved.subList(5, 8));
+    }
+
+    @Test
+    void aFullDatabaseKeepsItsNewestBackupAndSaysWhatItNeeds() throws Exception {
+        TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
+        String only = save(backups, 1);
+        execute(fullAt(6));
+
+        assertThatIOException().isThrownBy(() -> save(backups, 2)).withMessageContainingAll("is full", "more space");
+
+        assertThat(arbiter.list("")).containsExactly(only);
+        assertThat(unfinished()).isZero();
+    }
+
+    @Test
+    void whatACrashedWriterHasLeftMakesRoomBeforeABackupDoes() throws Exception {
+        TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
+        List<String> whole = List.of(save(backups, 1), save(backups, 2));
+        String left = save(backups, 3);
+        execute(List.of("UPDATE murmuration_files SET chunks = NULL WHERE name = '" + left + "'"));
+        execute(fullAt(14));
+
+        String next = save(backups, 4);
+
+        assertThat(arbiter.list("")).containsExactly(whole.get(0), whole.get(1), next);
     }
 
     private HikariDataSource pool(int size) {

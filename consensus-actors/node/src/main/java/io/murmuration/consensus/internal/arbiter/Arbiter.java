@@ -21,10 +21,20 @@ public interface Arbiter extends AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never changed
     record Stored(String version, byte[] bytes) {}
 
-    /** Writes a file. It is called at most once. */
+    /** A file that is being stored. */
     @FunctionalInterface
     interface Content {
+
+        /** Writes the file. It is called at most once. */
         void writeTo(OutputStream out) throws IOException;
+
+        /**
+         * Deletes a file that matters less than this one, and returns whether there was one. An
+         * arbiter calls it if it is full, and can go on where it has stopped.
+         */
+        default boolean makeRoom() throws IOException {
+            return false;
+        }
     }
 
     /** Returns a record as of some moment during the call; empty only if it does not exist. */

@@ -202,6 +202,23 @@ public final class TransientBackups {
         }
     }
 
+    /** Returns whether a stored backup has the state of this one, and is still whole. */
+    public boolean isSame(Saved stored, Backup backup) {
+        if (stored.cluster() != backup.head().clusterId()
+                || stored.index() != backup.store().index()) {
+            return false;
+        }
+        try {
+            return Set.copyOf(verify(stored.file()).groups()).equals(Set.copyOf(backup.positions()));
+        } catch (IOException e) {
+            LOG.warn(
+                    "the newest backup cannot be read, so it is written again: file={} reason={}",
+                    locate(stored.file()),
+                    e.getCause() instanceof IOException cause ? FileErrors.text(cause) : e.getMessage());
+            return false;
+        }
+    }
+
     /** Returns the time of the backup with the highest revision. */
     public Optional<Instant> newest() throws IOException {
         Set<String> there = list();
@@ -209,7 +226,7 @@ public final class TransientBackups {
     }
 
     /**
-     * Stores a backup, and reads it back. If a folder is short of space, it keeps fewer.
+     * Stores a backup, and reads it back. If the arbiter is short of space, it keeps fewer.
      *
      * @param progress receives the numbers of bytes that it writes and reads
      */
@@ -222,7 +239,7 @@ public final class TransientBackups {
         older.sort(order(there));
         makeRoom(older, false);
         try {
-            put(name, backup, progress);
+            put(name, backup, older, progress);
         } catch (IOException e) {
             failed(e);
             throw e;
@@ -331,12 +348,34 @@ public final class TransientBackups {
         }
     }
 
-    private void put(String name, Backup backup, LongConsumer progress) throws IOException {
+    /** Deletes the oldest of these backups, unless it is the only one. */
+    private boolean deleteOldest(List<Entry> older) throws IOException {
+        if (older.size() < 2) {
+            return false;
+        }
+        delete(older.remove(0).name());
+        LOG.warn(
+                "the arbiter is full, so fewer backups are kept: arbiter={} left={}"
+                        + " advice=\"give it more space, or lower backup.keep\"",
+                arbiter,
+                older.size());
+        return true;
+    }
+
+    private void put(String name, Backup backup, List<Entry> older, LongConsumer progress) throws IOException {
         List<Backup.Summary> written = new ArrayList<>();
-        arbiter.put(name, file -> {
-            OutputStream out = new BufferedOutputStream(BackupFolder.reporting(file, progress), BUFFER_BYTES);
-            written.add(0, backup.writeTo(out));
-            out.flush();
+        arbiter.put(name, new Arbiter.Content() {
+            @Override
+            public void writeTo(OutputStream file) throws IOException {
+                OutputStream out = new BufferedOutputStream(BackupFolder.reporting(file, progress), BUFFER_BYTES);
+                written.add(0, backup.writeTo(out));
+                out.flush();
+            }
+
+            @Override
+            public boolean makeRoom() throws IOException {
+                return deleteOldest(older);
+            }
         });
         try (InputStream in =
                 new BufferedInputStream(BackupFolder.reporting(arbiter.get(name), progress), BUFFER_BYTES)) {

@@ -48,6 +48,9 @@ final class ArbiterClient implements ArbiterCalls {
     /** The cluster that has found no backups of others; 0 for none. */
     private volatile long heir;
 
+    /** The backup that this record names. */
+    private volatile @Nullable Saved named;
+
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
         this.node = node;
         this.arbiter = arbiter;
@@ -161,6 +164,7 @@ final class ArbiterClient implements ArbiterCalls {
         if (record != null && !known.isUnrecorded()) {
             backups.recordNames(record.backup());
         }
+        named = record == null ? null : record.backup();
         watch.publish(new ArbiterWatch.Status(
                 place(),
                 record == null ? 0 : record.generation(),
@@ -183,6 +187,12 @@ final class ArbiterClient implements ArbiterCalls {
             @Override
             public Optional<Instant> newest() throws IOException {
                 return backups.newest();
+            }
+
+            @Override
+            public boolean has(Backup backup) {
+                Saved newest = named;
+                return newest != null && backups.isSame(newest, backup);
             }
 
             @Override

@@ -50,7 +50,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
      * @param timeToStop that a final backup may count on; zero if this node writes none
      * @param backup returns the state of the node's replicas
      * @param replica the actor of the store's replica, with which this one stops
-     * @param events receives the result of each backup, on the actor's thread
+     * @param events receives the result of each backup that was due, on the actor's thread
      */
     record Parts(
             Duration every,
@@ -59,7 +59,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             Supplier<CompletionStage<Backup>> backup,
             Timing timing,
             ActorRef<RaftActor.Command> replica,
-            Consumer<CoordinationEvent.BackedUp> events) {}
+            Consumer<ReplicaHostCommand> events) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupActor.class);
 
@@ -145,12 +145,17 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         }
         Runnable callOff = parts.timing().after(RETRY, BackupActor::warnOfUnfinished);
         try {
+            if (parts.folder().has(backup)) {
+                dueNanos = parts.timing().nowNanos() + parts.every().toNanos();
+                parts.events().accept(new ReplicaHostCommand.BackupIsCurrent());
+                return this;
+            }
             long beganNanos = parts.timing().nowNanos();
             String file = parts.folder().save(backup);
             warnIfSlow(Duration.ofNanos(parts.timing().nowNanos() - beganNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
             dueNanos = parts.timing().nowNanos() + parts.every().toNanos();
-            parts.events().accept(new CoordinationEvent.BackedUp(file, ""));
+            parts.events().accept(new ReplicaHostCommand.SavedBackup(new CoordinationEvent.BackedUp(file, "")));
         } catch (IOException e) {
             return failed(FileErrors.text(e));
         } finally {
@@ -183,7 +188,7 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
         Duration wait = parts.every().compareTo(RETRY) < 0 ? parts.every() : RETRY;
         dueNanos = parts.timing().nowNanos() + wait.toNanos();
         LOG.error("backup failed: next-try-in={} reason={}", wait, why);
-        parts.events().accept(new CoordinationEvent.BackedUp("", why));
+        parts.events().accept(new ReplicaHostCommand.SavedBackup(new CoordinationEvent.BackedUp("", why)));
         return this;
     }
 }

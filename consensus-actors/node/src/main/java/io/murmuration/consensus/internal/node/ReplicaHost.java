@@ -248,7 +248,7 @@ final class ReplicaHost {
                 () -> BackupCollector.ask(new Kv(storeCalls()), self::tell, timing),
                 timing,
                 store,
-                event -> self.tell(new ReplicaHostCommand.SavedBackup(event)));
+                self::tell);
         backups = context.spawnAnonymous(BackupActor.create(parts), OwnDispatcher.mailboxOn(Aside.WORK));
     }
 
@@ -376,6 +376,9 @@ final class ReplicaHost {
         } else if (command instanceof ReplicaHostCommand.SavedBackup saved) {
             count(saved.event());
             publish.accept(saved.event());
+        } else if (command instanceof ReplicaHostCommand.BackupIsCurrent) {
+            counted = new CoordinationStats.Backups(
+                    counted.written(), counted.failed(), Instant.ofEpochMilli(System.currentTimeMillis()));
         } else if (command instanceof ReplicaStopped gone) {
             onReplicaStopped(gone.group(), gone.why());
         } else if (command instanceof ReplicaHostCommand.Continue next) {

@@ -26,6 +26,7 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
                 ReplicaHostCommand.Freeze,
                 ReplicaHostCommand.Observe,
                 ReplicaHostCommand.SavedBackup,
+                ReplicaHostCommand.BackupIsCurrent,
                 Decommission.Request {
 
     /** A replica has published an event. */
@@ -84,6 +85,9 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
 
     /** A scheduled backup was written, or has failed. */
     record SavedBackup(CoordinationEvent.BackedUp event) implements ReplicaHostCommand {}
+
+    /** A backup was due, and the newest one still has everything. */
+    record BackupIsCurrent() implements ReplicaHostCommand {}
 
     /** The node's replicas could not be removed from their groups: they stay members. */
     record DecommissionFailed() implements ReplicaHostCommand {}

@@ -221,7 +221,7 @@ final class ConsensusMetrics {
                 "murmuration_backups_failed_total", "Backups on schedule that could not be written", backups.failed()));
         to.add(Metric.gauge(
                 "murmuration_backup_newest_timestamp_seconds",
-                "Time of the newest backup that this node wrote; 0 if there is none",
+                "When this node last wrote a backup, or found the newest one current; 0 if never",
                 backups.newest().getEpochSecond()));
     }
 
