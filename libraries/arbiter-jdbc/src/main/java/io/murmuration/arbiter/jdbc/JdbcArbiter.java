@@ -120,6 +120,12 @@ final class JdbcArbiter implements Arbiter {
         }
     }
 
+    /** A statement, which returns whether a row has changed. */
+    @FunctionalInterface
+    private interface Write {
+        boolean run() throws IOException;
+    }
+
     /** Writes one file. In a full database it makes room, and goes on with the same row. */
     private final class Upload {
 
@@ -136,11 +142,12 @@ final class JdbcArbiter implements Arbiter {
 
         void store() throws IOException {
             deleteLeftovers(Leftover.FILES_KEPT);
-            insert("INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)", id, file, System.currentTimeMillis());
+            String row = "INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)";
+            write(() -> session.insert(row, id, file, System.currentTimeMillis()));
             try {
                 int chunks = Parts.split(
                         content, CHUNK_BYTES, (place, bytes, length, last) -> add(place, Arrays.copyOf(bytes, length)));
-                if (!session.update("UPDATE murmuration_files SET chunks = ? WHERE id = ?", chunks, id)) {
+                if (!write(() -> session.update("UPDATE murmuration_files SET chunks = ? WHERE id = ?", chunks, id))) {
                     throw new IOException(locate(file) + " was deleted before it was whole: write it again");
                 }
             } catch (IOException | RuntimeException e) {
@@ -157,39 +164,41 @@ final class JdbcArbiter implements Arbiter {
         }
 
         private void add(int place, byte[] chunk) throws IOException {
-            insert("INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)", id, place, chunk);
-            session.update("UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id);
+            write(() -> session.insert(
+                    "INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)", id, place, chunk));
+            write(() -> session.update(
+                    "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id));
             if (place == 0) {
                 // A vacuum needs maps of the table. Once the disk is full, it cannot create them.
                 session.vacuum();
             }
         }
 
-        private void insert(String intoAndValues, Object... values) throws IOException {
+        private boolean write(Write write) throws IOException {
             try {
-                session.insert(intoAndValues, values);
+                return write.run();
             } catch (Database.Full full) {
                 // What nobody can read goes before a whole file does.
-                boolean fits = fitsSoon(deleteLeftovers(0) ? PAUSES_FOR_SPACE : 1, intoAndValues, values)
-                        || (content.makeRoom() && fitsSoon(PAUSES_FOR_SPACE, intoAndValues, values));
-                if (!fits) {
-                    throw full;
+                Optional<Boolean> result = repeat(write, deleteLeftovers(0) ? PAUSES_FOR_SPACE : 1);
+                if (result.isEmpty() && content.makeRoom()) {
+                    result = repeat(write, PAUSES_FOR_SPACE);
                 }
+                return result.orElseThrow(() -> full);
             }
         }
 
-        private boolean fitsSoon(int pauses, String intoAndValues, Object[] values) throws IOException {
+        /** Returns empty if the database stays full. */
+        private Optional<Boolean> repeat(Write write, int pauses) throws IOException {
             session.vacuum();
             for (int left = pauses; left > 0; left--) {
                 pause();
                 try {
-                    session.insert(intoAndValues, values);
-                    return true;
+                    return Optional.of(write.run());
                 } catch (Database.Full still) {
                     // The caller reports the first failure.
                 }
             }
-            return false;
+            return Optional.empty();
         }
 
         private void pause() throws InterruptedIOException {

@@ -60,6 +60,20 @@ class PostgresContractTest extends SqlContract {
     }
 
     @Test
+    void theRowOfAFileGetsRoomAsItsChunksDo() throws Exception {
+        TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
+        save(backups, 1);
+        String second = save(backups, 2);
+        execute(fullAt(10).stream()
+                .map(sql -> sql.replace("INSERT ON murmuration_chunks", "UPDATE ON murmuration_files"))
+                .toList());
+
+        String third = save(backups, 3);
+
+        assertThat(arbiter.list("")).containsExactly(second, third);
+    }
+
+    @Test
     void aFullDatabaseReusesTheSpaceOfDeletedBackupsWithoutAutovacuum() throws Exception {
         TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
         save(backups, 1);
