@@ -173,7 +173,7 @@ public final class Coordination implements Extension {
         permits = whole.permits;
         reminder = whole.reminder;
         this.inbox = inbox;
-        requests = inbox.as(caller);
+        requests = inbox.hold(caller);
         this.caller = caller;
         node = whole.node;
         store = groupClient(STORE);
@@ -203,10 +203,10 @@ public final class Coordination implements Extension {
         return Optional.ofNullable(caller);
     }
 
-    /** Ends the sessions of {@link #as}. */
+    /** Ends the sessions of {@link #as}, once each instance for its caller is forgotten. */
     @InternalApi
     public void forget() {
-        requests.accept(new ClientActor.Forget());
+        caller().ifPresent(inbox::forget);
     }
 
     /**

@@ -30,6 +30,7 @@ public final class ClientInbox implements Consumer<ClientActor.Command> {
 
     private final Supplier<CompletionStage<?>> start;
     private final Queue<ClientActor.Command> commands = new ConcurrentLinkedQueue<>();
+    private final Map<Caller, Integer> holders = new ConcurrentHashMap<>();
     private final AtomicBoolean notified = new AtomicBoolean();
     private volatile @Nullable ActorRef<ClientActor.Command> actor;
     private volatile boolean closed;
@@ -68,6 +69,23 @@ public final class ClientInbox implements Consumer<ClientActor.Command> {
             }
             add(new ClientActor.AsUser(caller, command));
         };
+    }
+
+    /** Does what {@link #as} does, and keeps the user's sessions until {@link #forget}. */
+    public Consumer<ClientActor.Command> hold(Caller caller) {
+        holders.merge(caller, 1, Integer::sum);
+        return as(caller);
+    }
+
+    /** Ends the sessions of a user, unless another port still holds them. */
+    public void forget(Caller caller) {
+        holders.computeIfPresent(caller, (same, count) -> {
+            if (count > 1) {
+                return count - 1;
+            }
+            as(caller).accept(new ClientActor.Forget());
+            return null;
+        });
     }
 
     private void add(ClientActor.Command command) {

@@ -3,6 +3,7 @@ package io.murmuration.management.internal.http;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.caller.WrongPasswords;
 import io.murmuration.management.internal.http.ClientCheck.UnknownException;
 import io.murmuration.security.AuditLog;
 import io.murmuration.security.Passwords;
@@ -37,24 +38,19 @@ final class Logins {
     /** How long a request with a remembered token waits for the store. */
     private static final Duration RECHECK = Duration.ofMillis(250);
 
-    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
-    private static final int MAX_DOUBLINGS = 6;
-
-    /** @param nextNanos before which no password of the user is checked */
-    private record Failures(int count, long nextNanos) {}
-
     private record Known(String hash, String user, long untilNanos) {}
 
     private final ManagedNode node;
     private final LongSupplier clock;
     private final Semaphore checking = new Semaphore(MAX_AT_ONCE);
-    private final Map<String, Failures> failures = BoundedMap.firstInFirstOut(MAX_KNOWN);
+    private final WrongPasswords wrong;
     private final Map<String, Known> tokens = BoundedMap.firstInFirstOut(MAX_KNOWN);
     private volatile Predicate<String> revoked = user -> false;
 
     Logins(ManagedNode node, LongSupplier clock) {
         this.node = node;
         this.clock = clock;
+        wrong = new WrongPasswords(clock, 1);
     }
 
     /** Sets which users cannot log in. */
@@ -176,7 +172,12 @@ final class Logins {
     }
 
     private void verify(String user, List<char[]> password) throws InterruptedException {
-        refuseEarly(user);
+        long left = wrong.nanosToWait(user);
+        if (left > 0) {
+            throw CoordinationException.refused(
+                    Reason.OVERLOADED,
+                    "the last passwords of this user were wrong: try again in " + (1 + left / 1_000_000_000) + " s");
+        }
         if (!checking.tryAcquire()) {
             throw CoordinationException.refused(
                     Reason.OVERLOADED, "this node checks other passwords at the moment: try again in a second");
@@ -188,35 +189,12 @@ final class Logins {
         } finally {
             checking.release();
         }
-        note(user, fits);
+        wrong.note(user, fits);
         if (!fits) {
             throw CoordinationException.refused(Reason.PERMISSION_DENIED, "user or password is wrong");
         }
         if (revoked.test(user)) {
             throw CoordinationException.refused(Reason.PERMISSION_DENIED, "user " + user + " was revoked");
-        }
-    }
-
-    private void refuseEarly(String user) {
-        synchronized (failures) {
-            Failures known = failures.get(user);
-            long left = known == null ? 0 : known.nextNanos() - clock.getAsLong();
-            if (left > 0) {
-                throw CoordinationException.refused(
-                        Reason.OVERLOADED,
-                        "the last passwords of this user were wrong: try again in " + (1 + left / 1_000_000_000)
-                                + " s");
-            }
-        }
-    }
-
-    private void note(String user, boolean fits) {
-        synchronized (failures) {
-            Failures before = failures.remove(user);
-            if (!fits) {
-                int count = before == null ? 0 : Math.min(MAX_DOUBLINGS, before.count() + 1);
-                failures.put(user, new Failures(count, clock.getAsLong() + (FIRST_WAIT.toNanos() << count)));
-            }
         }
     }
 }

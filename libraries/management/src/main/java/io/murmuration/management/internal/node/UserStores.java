@@ -4,46 +4,28 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.caller.Callers;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.management.internal.http.ClusterStore;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/**
- * The store with the rights of each user who has lately asked this node. Who has made no request
- * for ten minutes, and has no stream open, is forgotten.
- */
+/** The store with the rights of each user who has lately asked this node. */
 final class UserStores {
-
-    private static final int MOST = 1_000;
-    private static final Duration IDLE = Duration.ofMinutes(10);
 
     private static final long LEVEL_MILLIS = 2_000;
     private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
-
-    private static final class Entry {
-        final Coordination coordination;
-        final ClusterStore store;
-        long usedNanos;
-
-        Entry(Coordination coordination, ClusterStore store) {
-            this.coordination = coordination;
-            this.store = store;
-        }
-    }
 
     private final Coordination coordination;
     private final ClusterStore ofNode;
     private final Function<Coordination, ClusterStore> make;
     private final LongSupplier clock;
-    private final Map<Caller, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final Callers<ClusterStore> callers;
     private volatile boolean isNew;
     private volatile long askedNanos;
     private volatile boolean asked;
@@ -61,6 +43,7 @@ final class UserStores {
         this.ofNode = ofNode;
         this.make = make;
         this.clock = clock;
+        callers = new Callers<>(coordination, clock, Callers.MOST, ClusterStore::isInUse);
     }
 
     /**
@@ -78,55 +61,12 @@ final class UserStores {
                     "the rights of " + caller + " are not known: the store does not answer, or some of its nodes have "
                             + "an older release");
         }
-        synchronized (entries) {
-            long now = clock.getAsLong();
-            forgetIdle(now);
-            Entry known = entries.get(caller);
-            if (known == null) {
-                if (entries.size() >= MOST && !forgetOne()) {
-                    if (caller.isTrusted()) {
-                        return ofNode;
-                    }
-                    throw CoordinationException.refused(
-                            Reason.OVERLOADED,
-                            "too many users have streams or items open at this node (limit " + MOST
-                                    + "): ask another one");
-                }
-                Coordination asUser = coordination.as(caller);
-                known = new Entry(asUser, make.apply(asUser));
-                entries.put(caller, known);
-            }
-            known.usedNanos = now;
-            return known.store;
-        }
-    }
-
-    /** Makes room for another user. Returns false if all of them have requests or streams open. */
-    private boolean forgetOne() {
-        Iterator<Entry> eldest = entries.values().iterator();
-        while (eldest.hasNext()) {
-            Entry entry = eldest.next();
-            if (!entry.store.isInUse()) {
-                eldest.remove();
-                entry.coordination.forget();
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void forgetIdle(long now) {
-        Iterator<Entry> eldest = entries.values().iterator();
-        while (eldest.hasNext()) {
-            Entry entry = eldest.next();
-            if (now - entry.usedNanos < IDLE.toNanos()) {
-                return;
-            }
-            if (!entry.store.isInUse()) {
-                eldest.remove();
-                entry.coordination.forget();
-            }
-        }
+        return callers.of(caller, make)
+                .or(() -> caller.isTrusted() ? Optional.of(ofNode) : Optional.empty())
+                .orElseThrow(() -> CoordinationException.refused(
+                        Reason.OVERLOADED,
+                        "too many users have streams or items open at this node (limit " + Callers.MOST
+                                + "): ask another one"));
     }
 
     /** Returns whether all replicas of the store check the rights of users. */

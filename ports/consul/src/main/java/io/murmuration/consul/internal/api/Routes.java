@@ -103,8 +103,7 @@ public final class Routes {
         }
         checkParameters(request);
         Bytes rest = ConsulKeys.after(Bytes.of(VERSION + route.getKey()), request.path());
-        return senders.of(request)
-                .thenCompose(sender -> handler.answer(new Call(request, sender, rest)))
+        return senders.serve(request, sender -> handler.answer(new Call(request, sender, rest)))
                 .thenApply(status::withContact);
     }
 

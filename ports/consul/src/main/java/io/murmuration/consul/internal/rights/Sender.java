@@ -28,6 +28,9 @@ public final class Sender {
     /** Null in a cluster without keys. */
     private final @Nullable Coordination user;
 
+    /** How many of its requests are open. */
+    int requests;
+
     Sender(PortThread thread, @Nullable Coordination user) {
         this.thread = thread;
         this.user = user;

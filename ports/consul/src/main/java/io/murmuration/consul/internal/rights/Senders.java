@@ -2,6 +2,7 @@ package io.murmuration.consul.internal.rights;
 
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.internal.caller.Callers;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
@@ -9,16 +10,17 @@ import io.murmuration.security.AuditLog;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
 import io.murmuration.security.Token;
+import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.security.key.Subject;
 import io.netty.util.NetUtil;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds out who sends a request: by a token, or else by a certificate. For the port's thread. */
 public final class Senders implements AutoCloseable {
-    /** So many tokens and senders are remembered. */
+    /** So many tokens are remembered. */
     private static final int MOST = 1_000;
 
     /**
@@ -44,9 +46,9 @@ public final class Senders implements AutoCloseable {
     private final Sender anybody;
 
     /** By the id and hash of a token. The store checks with each request that it is still valid. */
-    private final Map<String, String> users = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<String, String> users = BoundedMap.leastRecentlyUsed(MOST);
 
-    private final Map<Caller, Coordination> callers = new LinkedHashMap<>(16, 0.75f, true);
+    private final Callers<Sender> callers;
 
     /** @param keys null = everybody may do everything */
     public Senders(Coordination node, PortThread thread, @Nullable LiveKeys keys) {
@@ -54,23 +56,34 @@ public final class Senders implements AutoCloseable {
         this.thread = thread;
         this.keys = keys;
         anybody = new Sender(thread, null);
+        // The port's connections bound the senders that have requests open.
+        callers = new Callers<>(node, thread::nowNanos, Integer.MAX_VALUE, sender -> sender.requests > 0);
     }
 
-    /** Returns the sender; fails if the request shows nothing valid. */
-    public CompletionStage<Sender> of(Request request) {
+    /** Runs the work of a request for its sender. Fails if the request shows nothing valid. */
+    public <T> CompletionStage<T> serve(Request request, Function<Sender, CompletionStage<T>> work) {
         if (keys == null) {
             refuseWebPages(request);
-            return CompletableFuture.completedStage(anybody);
+            return work.apply(anybody);
         }
-        LiveKeys.Version current = keys.current();
+        return callerOf(request, keys.current()).thenCompose(caller -> {
+            Sender sender = callers.of(caller, user -> new Sender(thread, user)).orElseThrow();
+            sender.requests++;
+            return PortThread.done()
+                    .thenCompose(now -> work.apply(sender))
+                    .whenComplete((result, failure) -> sender.requests--);
+        });
+    }
+
+    private CompletionStage<Caller> callerOf(Request request, LiveKeys.Version current) {
         String host = request.client().getHostAddress();
         String shown = tokenOf(request);
         if (shown.isEmpty()) {
             Subject subject = certified(request, current);
-            return CompletableFuture.completedStage(as(
+            return CompletableFuture.completedStage(
                     subject.kind() == Subject.Kind.USER
                             ? Caller.user(subject.name(), host)
-                            : Caller.node(subject.name(), host)));
+                            : Caller.node(subject.name(), host));
         }
         Token token = Token.parse(shown)
                 .orElseThrow(() -> refused(request, "ACL not found: this is no token of Murmuration"));
@@ -80,7 +93,7 @@ public final class Senders implements AutoCloseable {
             if (Subject.names(current.keys().revoked(), user)) {
                 throw refused(request, "Permission denied: " + user + " was revoked");
             }
-            return as(new Caller(user, token.id(), host));
+            return new Caller(user, token.id(), host);
         });
     }
 
@@ -123,9 +136,6 @@ public final class Senders implements AutoCloseable {
         }
         return thread.take(node.users().userOf(token)).thenApply(found -> {
             found.ifPresent(user -> users.put(known, user));
-            if (users.size() > MOST) {
-                users.remove(users.keySet().iterator().next());
-            }
             return found;
         });
     }
@@ -158,17 +168,8 @@ public final class Senders implements AutoCloseable {
         return new Refusal(403, why);
     }
 
-    private Sender as(Caller caller) {
-        Coordination user = callers.computeIfAbsent(caller, node::as);
-        if (callers.size() > MOST) {
-            Objects.requireNonNull(callers.remove(callers.keySet().iterator().next()))
-                    .forget();
-        }
-        return new Sender(thread, user);
-    }
-
     @Override
     public void close() {
-        callers.values().forEach(Coordination::forget);
+        callers.forgetAll();
     }
 }

@@ -1,5 +1,6 @@
 package io.murmuration.etcd.internal.auth;
 
+import io.murmuration.consensus.internal.caller.WrongPasswords;
 import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdCall;
 import io.murmuration.etcd.internal.call.EtcdException;
@@ -7,7 +8,6 @@ import io.murmuration.security.Passwords;
 import io.murmuration.security.Token;
 import io.murmuration.security.internal.BoundedMap;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,26 +33,20 @@ final class PasswordChecks {
     private static final int MAX_LENGTH = 256;
     private static final int MAX_KNOWN = 1_000;
     private static final int FREE_ATTEMPTS = 5;
-    private static final int MAX_DOUBLINGS = 6;
-    private static final Duration FIRST_WAIT = Duration.ofMillis(500);
-
-    /** @param nextNanos before which no password of the user is checked */
-    private record Failures(int count, long nextNanos) {}
 
     private final Executor blocking;
-    private final LongSupplier clock;
+    private final WrongPasswords wrong;
     private final boolean hasKeys;
     private final AtomicInteger waiting = new AtomicInteger();
     private CompletionStage<?> last = CompletableFuture.completedFuture(null);
 
-    // These belong to the work in progress.
+    // This belongs to the work in progress.
     private final Map<String, String> quickHashes = BoundedMap.leastRecentlyUsed(MAX_KNOWN);
-    private final Map<String, Failures> failures = BoundedMap.leastRecentlyUsed(10 * MAX_KNOWN);
 
     /** @param hasKeys whether wrong passwords make their user wait, as at the HTTP endpoint */
     PasswordChecks(Executor blocking, LongSupplier clock, boolean hasKeys) {
         this.blocking = blocking;
-        this.clock = clock;
+        wrong = new WrongPasswords(clock, FREE_ATTEMPTS);
         this.hasKeys = hasKeys;
     }
 
@@ -78,27 +72,20 @@ final class PasswordChecks {
             return CompletableFuture.completedFuture(password.isEmpty() && kept.equals(EMPTY) && !hasKeys);
         }
         return inTurn(call, () -> {
-            Failures before = failures.get(user);
-            if (before != null && before.nextNanos - clock.getAsLong() > 0) {
+            if (wrong.nanosToWait(user) > 0) {
                 throw EtcdException.tooManyRequests();
             }
             String quick = quickHash(password, kept);
             String slow = kept.isEmpty() || kept.equals(EMPTY) ? Passwords.NONE_FOR_ETCD : kept;
-            if (quick.equals(quickHashes.get(kept)) || Passwords.fits(password.toCharArray(), slow)) {
+            boolean fits = quick.equals(quickHashes.get(kept)) || Passwords.fits(password.toCharArray(), slow);
+            if (fits) {
                 quickHashes.put(kept, quick);
-                failures.remove(user);
-                return true;
             }
             if (hasKeys) {
-                failures.put(user, after(before == null ? 1 : before.count + 1));
+                wrong.note(user, fits);
             }
-            return false;
+            return fits;
         });
-    }
-
-    private Failures after(int count) {
-        long wait = count < FREE_ATTEMPTS ? 0 : FIRST_WAIT.toNanos() << Math.min(MAX_DOUBLINGS, count - FREE_ATTEMPTS);
-        return new Failures(count, clock.getAsLong() + wait);
     }
 
     /** The kept hash is its salt. */

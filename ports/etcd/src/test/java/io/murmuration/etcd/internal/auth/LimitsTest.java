@@ -3,7 +3,10 @@ package io.murmuration.etcd.internal.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.internal.caller.Callers;
 import io.murmuration.consensus.rights.EtcdCallers;
 import io.murmuration.etcd.internal.MemoryPort;
 import io.murmuration.etcd.internal.call.EtcdCall;
@@ -13,6 +16,7 @@ import io.murmuration.testkit.cluster.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -74,5 +78,43 @@ class LimitsTest {
         assertThatThrownBy(() -> senders.enter(call(), late, "late")).hasMessageContaining("too many requests");
         calls.get(500).cancelled();
         assertThat(senders.enter(call(), late, "late")).isNotNull();
+    }
+
+    @Test
+    void anIdleCallerKeepsItsSessionWhileAnotherPortUsesIt() {
+        Coordination node = cluster.node(1).coordination();
+        AtomicBoolean isInUse = new AtomicBoolean(true);
+        Callers<Coordination> idle = new Callers<>(node, () -> nowNanos, Callers.MOST, user -> false);
+        Callers<Coordination> busy = new Callers<>(node, () -> nowNanos, Callers.MOST, user -> isInUse.get());
+        Caller both = Caller.node("beta", "10.0.0.1");
+        assertThat(idle.of(both, user -> user)).isPresent();
+        Coordination beta = busy.of(both, user -> user).orElseThrow();
+        Session session = cluster.await(beta.openSession(Duration.ofMinutes(1)));
+        Runnable tenMinutesPass = () -> {
+            nowNanos += Duration.ofMinutes(10).toNanos();
+            List.of(idle, busy).forEach(Callers::forgetIdle);
+            cluster.time().advance(Duration.ofSeconds(1));
+        };
+
+        tenMinutesPass.run();
+        assertThat(idle.all()).isEmpty();
+        assertThat(session.isValid()).isTrue();
+
+        isInUse.set(false);
+        tenMinutesPass.run();
+        assertThat(session.isValid()).isFalse();
+    }
+
+    @Test
+    void aPortThatAllowsMoreCallersInUseForgetsNoneOfThem() {
+        AtomicBoolean isInUse = new AtomicBoolean(true);
+        Callers<Integer> callers =
+                new Callers<>(cluster.node(1).coordination(), () -> nowNanos, 2_000, number -> isInUse.get());
+        IntStream.range(0, 1_500).forEach(i -> callers.of(Caller.user("user" + i, "10.0.0.1"), user -> i));
+        assertThat(callers.all()).hasSize(1_500);
+
+        isInUse.set(false);
+        assertThat(callers.of(Caller.user("late", "10.0.0.1"), user -> -1)).contains(-1);
+        assertThat(callers.all()).hasSize(Callers.MOST).startsWith(501);
     }
 }
