@@ -49,6 +49,7 @@
     <module>libraries/bucket4j</module>
     <module>libraries/arbiter-jdbc</module>
     <module>libraries/arbiter-s3</module>
+    <module>ports/http</module>
     <module>ports/etcd</module>
     <module>ports/zookeeper</module>
     <module>ports/consul</module>
@@ -163,6 +164,7 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>
@@ -325,6 +327,7 @@
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-config</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-services</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-management</artifactId><version>${project.version}</version></dependency>
+                  <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-http</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
                   <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>

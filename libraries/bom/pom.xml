@@ -38,6 +38,7 @@
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-bucket4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-jdbc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-arbiter-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-zookeeper</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.murmuration</groupId><artifactId>murmuration-consul</artifactId><version>${project.version}</version></dependency>

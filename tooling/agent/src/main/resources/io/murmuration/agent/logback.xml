@@ -11,7 +11,5 @@
   <logger name="akka.remote.artery" level="ERROR"/>
   <logger name="akka.cluster" level="ERROR"/>
   <logger name="akka.io" level="OFF"/>
-  <!-- Netty warns on a machine with loopback only; it uses a hardware address for names of channels. -->
-  <logger name="io.murmuration.etcd.internal.shaded.io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="INFO"><appender-ref ref="log"/></root>
 </configuration>

@@ -409,8 +409,7 @@ final class NodeCommand implements Callable<Integer> {
         } else if (message.contains("murmuration.consul.datacenter")) {
             return " (here: --consul-datacenter NAME)";
         }
-        boolean ofEtcd = message.contains("murmuration.etcd.bind.") || message.contains("clients of etcd");
-        return ofEtcd ? " (here: --etcd HOST:PORT)" : "";
+        return message.contains("murmuration.etcd.bind.") ? " (here: --etcd HOST:PORT)" : "";
     }
 
     private static String up(NodeProcess process) {

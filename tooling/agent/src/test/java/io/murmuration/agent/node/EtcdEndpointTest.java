@@ -62,7 +62,7 @@ class EtcdEndpointTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThatThrownBy(() -> start(ALONE, new HostPort("127.0.0.1", taken.getLocalPort())))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContainingAll(Integer.toString(taken.getLocalPort()), "clients of etcd");
+                    .hasMessageContainingAll(Integer.toString(taken.getLocalPort()), "etcd's clients");
         }
         assertThat(new RunDirectory(folder).running()).isEmpty();
     }

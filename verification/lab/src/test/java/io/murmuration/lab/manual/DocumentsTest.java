@@ -167,7 +167,8 @@ class DocumentsTest {
         List<String> wanted = new ArrayList<>();
         for (String module : modules()) {
             Matcher needs = Pattern.compile("<dependency><groupId>io\\.murmuration</groupId><artifactId>murmuration-"
-                            + "([\\w-]+)</artifactId>(?:<scope>provided</scope>)?</dependency>")
+                            + "([\\w-]+)</artifactId>"
+                            + "(?:<scope>provided</scope>|(?<=-http</artifactId>)<optional>true</optional>)?</dependency>")
                     .matcher(documents.read(module + "/pom.xml"));
             while (needs.find()) {
                 wanted.add(artifact(module) + " --> " + needs.group(1));

@@ -1,4 +1,4 @@
-/** The socket of the port, and HTTP/1 on its connections. */
+/** The requests and answers of the port in HTTP/1, and the memory that they take. */
 @NullMarked
 package io.murmuration.consul.internal.http;
 

@@ -7,8 +7,6 @@ import io.murmuration.consul.internal.call.PortThread;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +26,7 @@ class ConnectionMemoryTest {
 
     private EmbeddedChannel send(String text) {
         EmbeddedChannel channel = new EmbeddedChannel();
-        Connection connection = new Connection(port, channel);
-        channel.pipeline().addLast(connection.counter(), new HttpServerCodec(new HttpDecoderConfig()), connection);
+        port.server.accept(channel);
         channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
         return channel;
     }

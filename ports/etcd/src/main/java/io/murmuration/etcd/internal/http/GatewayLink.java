@@ -7,10 +7,15 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdException;
+import io.murmuration.etcd.internal.call.Link;
 import io.murmuration.etcd.internal.call.Method;
+import io.murmuration.http.internal.Exchange;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GatewayLink extends HttpLink {
 
+    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
     private static final JsonFormat.Parser PARSER = JsonFormat.parser();
     private static final JsonFormat.Printer PRINTER =
@@ -36,6 +42,8 @@ final class GatewayLink extends HttpLink {
 
     GatewayLink(Port port, Exchange http, Method method) {
         super(port, http, method);
+        // A client that closes its half of the connection has given its call up.
+        http.connection.channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
     }
 
     @Override
@@ -132,7 +140,7 @@ final class GatewayLink extends HttpLink {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (!hasHead) {
             hasHead = true;
-            http.head(status, "application/json", isWhole ? bytes.length : -1);
+            http.head(status, JSON, isWhole ? bytes.length : -1);
         }
         write(bytes);
     }
@@ -158,6 +166,6 @@ final class GatewayLink extends HttpLink {
                     .put("message", failure.getMessage());
             send(failure.code().httpStatus(), json.toString(), true);
         }
-        return http.end();
+        return http.end(Unpooled.EMPTY_BUFFER);
     }
 }

@@ -1,7 +1,9 @@
 package io.murmuration.etcd.internal.http;
 
+import io.murmuration.http.internal.Connection;
+import io.murmuration.http.internal.Exchange;
+import io.murmuration.http.internal.HttpServer;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
@@ -28,6 +30,8 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +86,7 @@ final class Http2Server extends Http2ConnectionHandler {
                 }
             }
         });
-        gracefulShutdownTimeoutMillis(Listener.LAST_ANSWERS.toMillis());
+        gracefulShutdownTimeoutMillis(HttpServer.LAST_ANSWERS.toMillis());
     }
 
     static Http2Server of(Connection connection, Consumer<Exchange> router) {
@@ -253,21 +257,20 @@ final class Http2Server extends Http2ConnectionHandler {
         }
 
         @Override
-        @Nullable
-        String header(String name) {
+        public @Nullable String header(String name) {
             CharSequence value = headers.get(name);
             return value == null ? null : value.toString();
         }
 
         @Override
-        boolean isOpen() {
+        public boolean isOpen() {
             return open;
         }
 
         @Override
-        void head(int status, String contentType, long bytes) {
-            Http2Headers head =
-                    new DefaultHttp2Headers().status(Integer.toString(status)).set("content-type", contentType);
+        public void head(int status, Map<String, String> fields, long bytes) {
+            Http2Headers head = new DefaultHttp2Headers().status(Integer.toString(status));
+            fields.forEach((name, value) -> head.set(name.toLowerCase(Locale.ROOT), value));
             var unused = headers(bytes < 0 ? head : head.setLong("content-length", bytes), false);
         }
 
@@ -279,20 +282,20 @@ final class Http2Server extends Http2ConnectionHandler {
         }
 
         @Override
-        ChannelFuture write(ByteBuf bytes) {
+        public ChannelFuture write(ByteBuf bytes) {
             connection.flushSoon();
             return encoder().writeData(out, stream.id(), bytes, 0, false, out.newPromise());
         }
 
         @Override
-        ChannelFuture end() {
+        public ChannelFuture end(ByteBuf bytes) {
             open = false;
             connection.flushSoon();
-            return encoder().writeData(out, stream.id(), Unpooled.EMPTY_BUFFER, 0, true, out.newPromise());
+            return encoder().writeData(out, stream.id(), bytes, 0, true, out.newPromise());
         }
 
         @Override
-        void reading(boolean on) {
+        public void reading(boolean on) {
             reading = on;
             if (on && heldBytes > 0) {
                 try {
@@ -306,9 +309,10 @@ final class Http2Server extends Http2ConnectionHandler {
         }
 
         @Override
-        void reset(Http2Error why) {
+        public void reset(boolean mayRepeat) {
             if (stream.state() != Http2Stream.State.CLOSED) {
                 open = false;
+                Http2Error why = mayRepeat ? Http2Error.REFUSED_STREAM : Http2Error.ENHANCE_YOUR_CALM;
                 var unused = resetStream(out, stream.id(), why.code(), out.newPromise());
                 stream.close(); // Netty would wait until the socket has taken the frame
                 connection.flushSoon();

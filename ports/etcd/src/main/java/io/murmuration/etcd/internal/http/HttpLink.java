@@ -7,9 +7,9 @@ import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.etcd.internal.call.Link;
 import io.murmuration.etcd.internal.call.Method;
 import io.murmuration.etcd.internal.call.Methods;
+import io.murmuration.http.internal.Exchange;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
-import io.netty.handler.codec.http2.Http2Error;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
@@ -29,13 +29,7 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
      *
      * @param streams the open calls that have a stream of responses
      */
-    record Port(
-            Methods methods,
-            Executor thread,
-            ClientMemoryLimit backlog,
-            Connections connections,
-            Set<EtcdCall> streams,
-            int mostStreams) {}
+    record Port(Methods methods, Executor thread, ClientMemoryLimit backlog, Set<EtcdCall> streams, int mostStreams) {}
 
     /** The limit of etcd for a message: 1.5 MiB, and a margin in which it says "too large". */
     static final int MESSAGE_BYTES = 2 << 20;
@@ -140,7 +134,7 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
     /** @param restBytes of the next request, which have come already */
     final void received(Message request, int restBytes) {
         partialBytes = restBytes;
-        port.connections().served(http.connection);
+        http.connection.served();
         call.received(request);
     }
 
@@ -210,7 +204,7 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
     @Override
     public final void drop() {
         dropped = true;
-        http.reset(Http2Error.ENHANCE_YOUR_CALM);
+        http.reset(false);
         call.cancelled();
     }
 
@@ -220,7 +214,7 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
         if (isInPieces) {
             // No status can follow half a message. Only reads are sent in pieces, and may be
             // repeated.
-            http.reset(Http2Error.REFUSED_STREAM);
+            http.reset(true);
         } else if (!dropped && http.isOpen()) {
             sending(0, finish(failure));
             // The rest of the request is read and dropped, or the client could not finish it.

@@ -1,12 +1,13 @@
 package io.murmuration.etcd.internal.http;
 
+import io.murmuration.http.internal.Connection;
+import io.murmuration.http.internal.Exchange;
+import io.murmuration.http.internal.Http1Server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -24,6 +25,8 @@ final class VersionChoice extends ByteToMessageDecoder {
     /** A client that sends more before it is answered is not read meanwhile. */
     private static final int EARLY_BYTES = 16 << 10;
 
+    private static final Http1Server.Limits HTTP_1 = new Http1Server.Limits(Router.HEADER_BYTES, Router.HEADER_BYTES);
+
     private final Connection connection;
     private final Consumer<Exchange> router;
     private final BooleanSupplier isReady;
@@ -39,9 +42,8 @@ final class VersionChoice extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         int known = Math.min(in.readableBytes(), PREFACE.readableBytes());
         if (!ByteBufUtil.equals(in, in.readerIndex(), PREFACE, 0, known)) {
-            context.pipeline()
-                    .addLast(codec(), new Http1Server(connection, router))
-                    .remove(this);
+            new Http1Server(connection, HTTP_1, router).open();
+            context.pipeline().remove(this);
         } else if (known == PREFACE.readableBytes()) {
             waits = true;
             if (isReady.getAsBoolean()) {
@@ -50,15 +52,6 @@ final class VersionChoice extends ByteToMessageDecoder {
                 context.channel().config().setAutoRead(false);
             }
         }
-    }
-
-    /** {@link Http1Server} bounds the requests that wait: it reads no more while there are some. */
-    private static HttpServerCodec codec() {
-        HttpDecoderConfig limits = new HttpDecoderConfig()
-                .setMaxInitialLineLength(Router.HEADER_BYTES)
-                .setMaxHeaderSize(Router.HEADER_BYTES)
-                .setMaxChunkSize(16 << 10);
-        return new HttpServerCodec(limits, Integer.MAX_VALUE);
     }
 
     /** The node has reached a leader. */

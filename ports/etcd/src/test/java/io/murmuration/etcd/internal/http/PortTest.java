@@ -13,6 +13,7 @@ import io.murmuration.etcd.internal.call.Stream;
 import io.murmuration.etcd.internal.proto.KeyValue;
 import io.murmuration.etcd.internal.proto.RangeResponse;
 import io.murmuration.etcd.internal.proto.ResponseHeader;
+import io.murmuration.http.internal.HttpServer;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import io.netty.buffer.Unpooled;
@@ -383,7 +384,7 @@ class PortTest {
         socket.shutdownOutput();
         assertThat(post("one", "{}")).startsWith("HTTP/1.1 200");
 
-        page.complete(Router.plain(200, "well"));
+        page.complete(new Methods.Page(200, "text/plain", "well\n"));
 
         assertThat(rest(socket)).endsWith("well\n");
     }
@@ -421,7 +422,8 @@ class PortTest {
     void aClientWithOpenCallsThatAnswersNoPingIsGoneAfterAMinute() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        channel.pipeline().addLast(Http2Server.of(new Connection(channel), unanswered -> {}));
+        new HttpServer("etcd", 1, null, client -> channel.pipeline().addLast(Http2Server.of(client, unanswered -> {})))
+                .accept(channel);
         channel.writeInbound(Unpooled.wrappedBuffer(callsAtOnce(1, Buffer.buffer())));
         Runnable look = () -> {
             channel.advanceTimeBy(Http2Server.LOOK.toSeconds(), TimeUnit.SECONDS);

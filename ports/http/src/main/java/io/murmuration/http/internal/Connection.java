@@ -1,34 +1,57 @@
-package io.murmuration.etcd.internal.http;
+package io.murmuration.http.internal;
 
 import io.netty.channel.Channel;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The socket of one client. For the port's thread. */
-final class Connection {
+public final class Connection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    public final Channel channel;
 
-    final Channel channel;
-
-    /** Whether the client has sent a complete request. */
-    boolean isServed;
-
+    private final HttpServer server;
     private @Nullable String host;
     private boolean flushes;
+    private boolean isServed;
+    private boolean expires;
+    private long expiryNanos;
 
-    Connection(Channel channel) {
+    Connection(HttpServer server, Channel channel) {
+        this.server = server;
         this.channel = channel;
     }
 
+    /** Notes a complete request: the connection no longer gives way to a new one. */
+    public void served() {
+        if (!isServed) {
+            isServed = true;
+            server.served(this);
+        }
+    }
+
+    /** Closes it after this time, or some seconds later, unless another time is set before. */
+    public void expireIn(Duration time) {
+        expires = true;
+        expiryNanos = System.nanoTime() + time.toNanos();
+    }
+
+    public void neverExpire() {
+        expires = false;
+    }
+
+    void tick(long nowNanos) {
+        if (expires && nowNanos - expiryNanos > 0) {
+            abort();
+        }
+    }
+
     /** All that is written in one turn of the thread takes one system call. */
-    void flushSoon() {
+    public void flushSoon() {
         if (!flushes) {
             flushes = true;
             channel.eventLoop().execute(() -> {
@@ -42,24 +65,28 @@ final class Connection {
      * Gives the socket what it has room for. The system itself reports room only when a third of
      * its buffer is free, which takes a slow client longer than it may stall.
      */
-    void writeNow() {
+    public void writeNow() {
         if (channel.isActive() && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
             socket.forceFlush();
         }
     }
 
     /** Closes it at once, whatever is on its way. */
-    void abort() {
+    public void abort() {
         channel.unsafe().close(channel.voidPromise());
     }
 
-    void failed(Throwable failure) {
-        LOG.debug("etcd connection failed: reason={}", failure.toString());
+    public void failed(Throwable failure) {
+        server.failed(this, failure);
         abort();
     }
 
+    public InetAddress client() {
+        return ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    }
+
     /** Returns the client's IP address. */
-    String host() {
+    public String host() {
         if (host == null) {
             host = channel.remoteAddress() instanceof InetSocketAddress from
                     ? from.getAddress().getHostAddress()
@@ -69,15 +96,14 @@ final class Connection {
     }
 
     /** Returns the address to which the client has come. */
-    InetAddress localAddress() {
+    public InetAddress localAddress() {
         return channel.localAddress() instanceof InetSocketAddress own
                 ? own.getAddress()
                 : InetAddress.getLoopbackAddress();
     }
 
     /** Returns null without TLS. */
-    @Nullable
-    SSLSession tls() {
+    public @Nullable SSLSession tls() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         return tls == null ? null : tls.engine().getSession();
     }
