@@ -6,7 +6,6 @@ import io.murmuration.security.key.Trust;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
@@ -15,7 +14,6 @@ import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.EnumMap;
@@ -42,8 +40,16 @@ public final class PeerCheck {
 
         private static final long serialVersionUID = 1;
 
-        RefusedException(String message) {
+        private final Cause why;
+
+        private RefusedException(Cause why, String message) {
             super(message);
+            this.why = why;
+        }
+
+        /** Returns the same refusal, counted once more. */
+        RefusedException again() {
+            return refused(why, String.valueOf(getMessage()));
         }
     }
 
@@ -85,7 +91,7 @@ public final class PeerCheck {
         if (count != null) {
             count.incrementAndGet();
         }
-        return new RefusedException(message);
+        return new RefusedException(cause, message);
     }
 
     /**
@@ -100,14 +106,17 @@ public final class PeerCheck {
 
     /** Does the same for a side that has no keys of its own. */
     public static Subject check(Trust trust, SSLSession session, Instant now) throws RefusedException {
+        return check(trust, chainOf(session), now);
+    }
+
+    /** Returns the certificates that the other side has shown, if any. */
+    public static List<X509Certificate> chainOf(SSLSession session) {
         try {
-            List<X509Certificate> chain = new ArrayList<>();
-            for (Certificate each : session.getPeerCertificates()) {
-                chain.add((X509Certificate) each);
-            }
-            return check(trust, chain, now);
-        } catch (SSLPeerUnverifiedException e) {
-            throw refused(Cause.MISSING, "the peer has shown no certificate");
+            return Arrays.stream(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException none) {
+            return List.of();
         }
     }
 
@@ -122,6 +131,9 @@ public final class PeerCheck {
     }
 
     private static Subject check(Trust trust, List<X509Certificate> chain, Instant now) throws RefusedException {
+        if (chain.isEmpty()) {
+            throw refused(Cause.MISSING, "the peer has shown no certificate");
+        }
         X509Certificate leaf = chain.get(0);
         Subject subject = subjectOf(leaf);
         String who = "certificate of " + (subject.name().isEmpty() ? subject.toString() : subject.name());

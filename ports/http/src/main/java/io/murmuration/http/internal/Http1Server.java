@@ -31,7 +31,6 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,23 +41,11 @@ import org.jspecify.annotations.Nullable;
 /** HTTP/1 on one connection, after Netty's codec: one exchange after the other. */
 public final class Http1Server extends ChannelDuplexHandler {
 
-    /**
-     * The limits of a request's head.
-     *
-     * @param headBytes of the first line, and of all headers
-     * @param keptLineBytes the codec keeps a buffer for the longest line, so a longer one than this
-     *     ends its connection after the response
-     */
-    public record Limits(int headBytes, int keptLineBytes) {}
-
     /** A client has so long to read the last response, while what it sends is dropped. */
     private static final Duration LINGER = Duration.ofSeconds(60);
 
-    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
-    private static final AsciiString CONNECTION = AsciiString.cached("Connection");
-
     private final Connection connection;
-    private final Limits limits;
+    private final int keptLineBytes;
     private final Consumer<Exchange> router;
 
     /** What has come of later requests. No more is read while there is any. */
@@ -68,17 +55,21 @@ public final class Http1Server extends ChannelDuplexHandler {
     private boolean closing;
     private boolean lingers;
 
-    public Http1Server(Connection connection, Limits limits, Consumer<Exchange> router) {
+    /**
+     * @param keptLineBytes the codec keeps a buffer for the longest line of a head, so a longer one
+     *     than this ends its connection after the response
+     */
+    public Http1Server(Connection connection, int keptLineBytes, Consumer<Exchange> router) {
         this.connection = connection;
-        this.limits = limits;
+        this.keptLineBytes = keptLineBytes;
         this.router = router;
     }
 
-    /** Adds the codec and this handler to the connection. */
-    public void open() {
+    /** Begins to serve the connection, with a limit for the first line and for all headers. */
+    public void open(int headBytes) {
         HttpDecoderConfig config = new HttpDecoderConfig()
-                .setMaxInitialLineLength(limits.headBytes)
-                .setMaxHeaderSize(limits.headBytes)
+                .setMaxInitialLineLength(headBytes)
+                .setMaxHeaderSize(headBytes)
                 .setMaxChunkSize(16 << 10);
         connection.channel.pipeline().addLast(new HttpServerCodec(config, Integer.MAX_VALUE), this);
     }
@@ -168,9 +159,9 @@ public final class Http1Server extends ChannelDuplexHandler {
     }
 
     private boolean hasLongLine(HttpRequest head) {
-        boolean isLong = head.uri().length() > limits.keptLineBytes;
+        boolean isLong = head.uri().length() > keptLineBytes;
         for (var headers = head.headers().iteratorCharSequence(); headers.hasNext(); ) {
-            isLong |= headers.next().getValue().length() > limits.keptLineBytes;
+            isLong |= headers.next().getValue().length() > keptLineBytes;
         }
         return isLong;
     }
@@ -201,6 +192,7 @@ public final class Http1Server extends ChannelDuplexHandler {
     /** A socket that is closed with unread bytes is reset, and its client may lose the response. */
     private void linger() {
         lingers = true;
+        dropWaiting();
         connection.expireIn(LINGER);
         ChannelPipeline pipeline = connection.channel.pipeline();
         SslHandler tls = pipeline.get(SslHandler.class);
@@ -298,15 +290,15 @@ public final class Http1Server extends ChannelDuplexHandler {
                     isOld ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
             headers.forEach(head.headers()::set);
             if (bytes >= 0) {
-                head.headers().set(CONTENT_LENGTH, bytes);
+                head.headers().set("Content-Length", bytes);
             } else {
                 HttpUtil.setTransferEncodingChunked(head, !isOld);
                 keepsAlive &= !isOld;
             }
             if (!keepsAlive || closing) {
-                head.headers().set(CONNECTION, HttpHeaderValues.CLOSE);
+                head.headers().set("Connection", HttpHeaderValues.CLOSE);
             } else if (isOld) {
-                head.headers().set(CONNECTION, HttpHeaderValues.KEEP_ALIVE);
+                head.headers().set("Connection", HttpHeaderValues.KEEP_ALIVE);
             }
             var unused = send(head);
         }
@@ -341,7 +333,6 @@ public final class Http1Server extends ChannelDuplexHandler {
                 dropWaiting();
                 var unused = connection.channel.close();
             } else if (!keepsAlive) {
-                dropWaiting();
                 linger();
             } else if (!connection.channel.config().isAutoRead()) {
                 connection.channel.eventLoop().execute(Http1Server.this::proceed);

@@ -168,7 +168,8 @@ class DocumentsTest {
         for (String module : modules()) {
             Matcher needs = Pattern.compile("<dependency><groupId>io\\.murmuration</groupId><artifactId>murmuration-"
                             + "([\\w-]+)</artifactId>"
-                            + "(?:<scope>provided</scope>|(?<=-http</artifactId>)<optional>true</optional>)?</dependency>")
+                            + "(?:<scope>provided</scope>|(?<=-http</artifactId>)<optional>true</optional>)?"
+                            + "</dependency>")
                     .matcher(documents.read(module + "/pom.xml"));
             while (needs.find()) {
                 wanted.add(artifact(module) + " --> " + needs.group(1));

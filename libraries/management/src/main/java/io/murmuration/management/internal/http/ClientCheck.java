@@ -4,23 +4,16 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.security.ClientCertificates;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
 import io.murmuration.security.Token;
-import io.murmuration.security.key.Keys;
 import io.murmuration.security.key.Subject;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/**
- * Finds out who sends a request: by a token, which counts first, or by a certificate. The result
- * for a certificate is kept with the TLS session for a minute, as the check takes a millisecond.
- */
+/** Finds out who sends a request: by a token, which counts first, or by a certificate. */
 final class ClientCheck {
-
-    private record Checked(Keys by, Subject subject, Instant until) {}
 
     /** Nobody known has sent the request. The message says what to do. */
     static final class UnknownException extends Exception {
@@ -40,21 +33,17 @@ final class ClientCheck {
         }
     }
 
-    private static final String CHECKED = "murmuration.checked";
     private static final String BEARER = "Bearer ";
-    private static final Duration VALID = Duration.ofMinutes(1);
 
     private final LiveKeys keys;
+    private final ClientCertificates certificates;
     private final Logins logins;
 
     ClientCheck(LiveKeys keys, Logins logins) {
         this.keys = keys;
         this.logins = logins;
-        logins.refuse(this::isRevoked);
-    }
-
-    private boolean isRevoked(String user) {
-        return Subject.names(keys.current().keys().revoked(), user);
+        certificates = new ClientCertificates(keys);
+        logins.refuse(certificates::isRevoked);
     }
 
     /**
@@ -76,7 +65,7 @@ final class ClientCheck {
                         "");
             }
             String user = logins.userOf(token.get());
-            if (isRevoked(user)) {
+            if (certificates.isRevoked(user)) {
                 throw new UnknownException(
                         "user " + user + " was revoked", token.get().id());
             }
@@ -104,19 +93,12 @@ final class ClientCheck {
     }
 
     private Subject subjectOf(SSLSession session) throws UnknownException {
-        Keys own = keys.current().keys();
-        Instant now = Instant.now();
-        if (session.getValue(CHECKED) instanceof Checked known && known.by.equals(own) && now.isBefore(known.until)) {
-            return known.subject;
-        }
         try {
-            Subject subject = PeerCheck.check(own, session, now);
-            session.putValue(CHECKED, new Checked(own, subject, now.plus(VALID)));
-            return subject;
+            return certificates.subjectOf(PeerCheck.chainOf(session));
         } catch (PeerCheck.RefusedException e) {
             throw new UnknownException(
                     e.getMessage() + ": use keys of a user of cluster "
-                            + own.subject().cluster() + ", with --keys FILE, or a token",
+                            + keys.current().keys().subject().cluster() + ", with --keys FILE, or a token",
                     "");
         }
     }

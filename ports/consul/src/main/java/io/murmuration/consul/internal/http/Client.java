@@ -33,7 +33,9 @@ final class Client extends ChannelInboundHandlerAdapter {
     private static final int BODY_BYTES = 512 << 10;
 
     /** The first line may have the longest key in escapes. */
-    private static final Http1Server.Limits LIMITS = new Http1Server.Limits(16 << 10, 2 << 10);
+    private static final int HEAD_BYTES = 16 << 10;
+
+    private static final int KEPT_LINE_BYTES = 2 << 10;
 
     /** The heap of a decoded line beyond its text. */
     private static final int LINE_BYTES = 100;
@@ -64,13 +66,13 @@ final class Client extends ChannelInboundHandlerAdapter {
         this.thread = thread;
         this.api = api;
         this.memory = memory;
-        server = new Http1Server(connection, LIMITS, this::begin);
+        server = new Http1Server(connection, KEPT_LINE_BYTES, this::begin);
     }
 
     void open() {
         connection.expireIn(STALLED);
         connection.channel.pipeline().addLast(this);
-        server.open();
+        server.open(HEAD_BYTES);
     }
 
     @Override

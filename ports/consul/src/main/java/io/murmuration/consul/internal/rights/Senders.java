@@ -7,14 +7,15 @@ import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
 import io.murmuration.security.AuditLog;
+import io.murmuration.security.ClientCertificates;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.PeerCheck;
 import io.murmuration.security.Token;
 import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.security.key.Subject;
 import io.netty.util.NetUtil;
-import java.time.Duration;
-import java.time.Instant;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out who sends a request: by a token, or else by a certificate. For the port's thread. */
@@ -31,18 +30,11 @@ public final class Senders implements AutoCloseable {
     /** So many tokens are remembered. */
     private static final int MOST = 1_000;
 
-    /**
-     * The check of a certificate takes a millisecond. It counts so long, or until the keys change.
-     */
-    private static final Duration CERTIFIED = Duration.ofMinutes(1);
-
     private static final String BEARER = "bearer ";
-
-    private record Certified(LiveKeys.Version by, Instant at, Subject subject) {}
 
     private final Coordination node;
     private final PortThread thread;
-    private final @Nullable LiveKeys keys;
+    private final @Nullable ClientCertificates certificates;
     private final Sender anybody;
 
     /** By the id and hash of a token. The store checks with each request that it is still valid. */
@@ -54,7 +46,7 @@ public final class Senders implements AutoCloseable {
     public Senders(Coordination node, PortThread thread, @Nullable LiveKeys keys) {
         this.node = node;
         this.thread = thread;
-        this.keys = keys;
+        certificates = keys == null ? null : new ClientCertificates(keys);
         anybody = new Sender(thread, null);
         // The port's connections bound the senders that have requests open.
         callers = new Callers<>(node, thread::nowNanos, Integer.MAX_VALUE, sender -> sender.requests > 0);
@@ -62,11 +54,11 @@ public final class Senders implements AutoCloseable {
 
     /** Runs the work of a request for its sender. Fails if the request shows nothing valid. */
     public <T> CompletionStage<T> serve(Request request, Function<Sender, CompletionStage<T>> work) {
-        if (keys == null) {
+        if (certificates == null) {
             refuseWebPages(request);
             return work.apply(anybody);
         }
-        return callerOf(request, keys.current()).thenCompose(caller -> {
+        return callerOf(request, certificates).thenCompose(caller -> {
             Sender sender = callers.of(caller, user -> new Sender(thread, user)).orElseThrow();
             sender.requests++;
             return PortThread.done()
@@ -75,11 +67,11 @@ public final class Senders implements AutoCloseable {
         });
     }
 
-    private CompletionStage<Caller> callerOf(Request request, LiveKeys.Version current) {
+    private CompletionStage<Caller> callerOf(Request request, ClientCertificates known) {
         String host = request.client().getHostAddress();
         String shown = tokenOf(request);
         if (shown.isEmpty()) {
-            Subject subject = certified(request, current);
+            Subject subject = certified(request, known);
             return CompletableFuture.completedStage(
                     subject.kind() == Subject.Kind.USER
                             ? Caller.user(subject.name(), host)
@@ -90,7 +82,7 @@ public final class Senders implements AutoCloseable {
         return userOf(token).thenApply(found -> {
             String user = found.orElseThrow(
                     () -> refused(request, "ACL not found: the token is unknown, revoked or expired"));
-            if (Subject.names(current.keys().revoked(), user)) {
+            if (known.isRevoked(user)) {
                 throw refused(request, "Permission denied: " + user + " was revoked");
             }
             return new Caller(user, token.id(), host);
@@ -140,21 +132,13 @@ public final class Senders implements AutoCloseable {
         });
     }
 
-    private static Subject certified(Request request, LiveKeys.Version current) {
-        SSLSession tls = Objects.requireNonNull(request.tls());
-        Instant now = Instant.now();
-        if (tls.getValue(Senders.class.getName()) instanceof Certified known
-                && known.by.equals(current)
-                && Duration.between(known.at, now).abs().compareTo(CERTIFIED) < 0) {
-            return known.subject;
+    private static Subject certified(Request request, ClientCertificates known) {
+        List<X509Certificate> chain = PeerCheck.chainOf(Objects.requireNonNull(request.tls()));
+        if (chain.isEmpty()) {
+            throw refused(request, "Permission denied: the cluster has keys, so send a token as X-Consul-Token");
         }
         try {
-            var unused = tls.getPeerCertificates();
-            Subject subject = PeerCheck.check(current.keys(), tls, now);
-            tls.putValue(Senders.class.getName(), new Certified(current, now, subject));
-            return subject;
-        } catch (SSLPeerUnverifiedException none) {
-            throw refused(request, "Permission denied: the cluster has keys, so send a token as X-Consul-Token");
+            return known.subjectOf(chain);
         } catch (PeerCheck.RefusedException e) {
             throw refused(request, "Permission denied: " + e.getMessage());
         }

@@ -19,8 +19,11 @@ import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.security.AuditLog;
+import io.murmuration.security.ClientCertificates;
 import io.murmuration.security.LiveKeys;
+import io.murmuration.security.PeerCheck;
 import io.murmuration.security.key.Subject;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +59,7 @@ public final class CallAuthenticator implements Authenticator {
     private final Coordination node;
     private final CompletionStage<Coordination> ofNode;
     private final CompletionStage<Coordination> ofNobody;
-    private final @Nullable Certificates certificates;
+    private final @Nullable ClientCertificates certificates;
     private final Tokens tokens;
     private final Senders senders;
     private @Nullable CompletableFuture<Void> level;
@@ -67,7 +70,7 @@ public final class CallAuthenticator implements Authenticator {
         ofNode = CompletableFuture.completedFuture(node);
         ofNobody = CompletableFuture.completedFuture(node.as(EtcdCallers.NOBODY));
         LiveKeys keys = SecuritySettings.from(system.settings().config()).keys();
-        certificates = keys == null ? null : new Certificates(keys);
+        certificates = keys == null ? null : new ClientCertificates(keys);
         tokens = new Tokens(node.users(), Surroundings.of(system).nanoClock());
         senders = new Senders(system, this::isRevoked);
     }
@@ -157,11 +160,15 @@ public final class CallAuthenticator implements Authenticator {
         return sender.users().require(false, root ? List.of(RightsKeys.ALL) : List.of());
     }
 
-    private static Subject subjectOf(EtcdCall call, Certificates certificates) {
+    private static Subject subjectOf(EtcdCall call, ClientCertificates certificates) {
+        List<X509Certificate> chain = call.link().certificates();
+        if (chain.isEmpty()) {
+            throw audited(call, EtcdException.noUser());
+        }
         try {
-            return certificates.subjectOf(call.link().certificates());
-        } catch (EtcdException refused) {
-            throw audited(call, refused);
+            return certificates.subjectOf(chain);
+        } catch (PeerCheck.RefusedException e) {
+            throw audited(call, new EtcdException(Code.UNAUTHENTICATED, "murmuration: " + e.getMessage()));
         }
     }
 

@@ -8,16 +8,15 @@ import io.murmuration.etcd.internal.call.Link;
 import io.murmuration.etcd.internal.call.Method;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.http.internal.Exchange;
+import io.murmuration.security.PeerCheck;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -242,15 +241,7 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
     @Override
     public final List<X509Certificate> certificates() {
         SSLSession tls = http.connection.tls();
-        try {
-            return tls == null
-                    ? List.of()
-                    : Arrays.stream(tls.getPeerCertificates())
-                            .map(X509Certificate.class::cast)
-                            .toList();
-        } catch (SSLPeerUnverifiedException none) {
-            return List.of();
-        }
+        return tls == null ? List.of() : PeerCheck.chainOf(tls);
     }
 
     @Override

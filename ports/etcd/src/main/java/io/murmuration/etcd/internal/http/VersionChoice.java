@@ -25,8 +25,6 @@ final class VersionChoice extends ByteToMessageDecoder {
     /** A client that sends more before it is answered is not read meanwhile. */
     private static final int EARLY_BYTES = 16 << 10;
 
-    private static final Http1Server.Limits HTTP_1 = new Http1Server.Limits(Router.HEADER_BYTES, Router.HEADER_BYTES);
-
     private final Connection connection;
     private final Consumer<Exchange> router;
     private final BooleanSupplier isReady;
@@ -42,7 +40,7 @@ final class VersionChoice extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         int known = Math.min(in.readableBytes(), PREFACE.readableBytes());
         if (!ByteBufUtil.equals(in, in.readerIndex(), PREFACE, 0, known)) {
-            new Http1Server(connection, HTTP_1, router).open();
+            new Http1Server(connection, Router.HEADER_BYTES, router).open(Router.HEADER_BYTES);
             context.pipeline().remove(this);
         } else if (known == PREFACE.readableBytes()) {
             waits = true;
