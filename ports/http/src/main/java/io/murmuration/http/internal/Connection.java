@@ -14,14 +14,14 @@ public final class Connection {
 
     public final Channel channel;
 
-    private final HttpServer server;
+    private final PortSocket server;
     private @Nullable String host;
     private boolean flushes;
     private boolean isServed;
     private boolean expires;
     private long expiryNanos;
 
-    Connection(HttpServer server, Channel channel) {
+    Connection(PortSocket server, Channel channel) {
         this.server = server;
         this.channel = channel;
     }

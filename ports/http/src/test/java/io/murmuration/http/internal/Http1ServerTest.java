@@ -19,8 +19,8 @@ class Http1ServerTest {
     private static final String EXPECTING = " HTTP/1.1\r\nContent-Length: 5\r\nExpect: 100-continue\r\n\r\n";
 
     private final List<Exchange> exchanges = new ArrayList<>();
-    private final HttpServer server =
-            new HttpServer("Test", 10, null, connection -> new Http1Server(connection, 100, this::begin).open(1_000));
+    private final PortSocket server =
+            new PortSocket("Test", 10, null, connection -> new Http1Server(connection, 100, this::begin).open(1_000));
 
     private void begin(Exchange http) {
         exchanges.add(http);

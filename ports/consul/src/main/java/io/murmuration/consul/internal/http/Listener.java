@@ -3,7 +3,7 @@ package io.murmuration.consul.internal.http;
 import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Request;
-import io.murmuration.http.internal.HttpServer;
+import io.murmuration.http.internal.PortSocket;
 import io.murmuration.security.LiveKeys;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class Listener {
      */
     public record Bounds(int connections, long memoryBytes) {}
 
-    final HttpServer server;
+    final PortSocket server;
 
     /**
      * @param api answers on the port's thread, and never fails
@@ -35,10 +35,10 @@ public final class Listener {
             PortThread thread, Function<Request, CompletionStage<Answer>> api, Bounds bounds, @Nullable LiveKeys keys) {
         int most = (int) Math.min(bounds.connections(), bounds.memoryBytes() / CONNECTION_BYTES);
         ClientMemory memory = new ClientMemory(bounds.memoryBytes());
-        server = new HttpServer("Consul", most, keys, connection -> new Client(connection, thread, api, memory).open());
+        server = new PortSocket("Consul", most, keys, connection -> new Client(connection, thread, api, memory).open());
     }
 
-    /** See {@link HttpServer#open}. */
+    /** See {@link PortSocket#open}. */
     public InetSocketAddress open(EventLoopGroup loop, InetSocketAddress bind) throws IOException {
         return server.open(loop, bind);
     }

@@ -2,7 +2,7 @@ package io.murmuration.etcd.internal.http;
 
 import io.murmuration.http.internal.Connection;
 import io.murmuration.http.internal.Exchange;
-import io.murmuration.http.internal.HttpServer;
+import io.murmuration.http.internal.PortSocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -86,7 +86,7 @@ final class Http2Server extends Http2ConnectionHandler {
                 }
             }
         });
-        gracefulShutdownTimeoutMillis(HttpServer.LAST_ANSWERS.toMillis());
+        gracefulShutdownTimeoutMillis(PortSocket.LAST_ANSWERS.toMillis());
     }
 
     static Http2Server of(Connection connection, Consumer<Exchange> router) {

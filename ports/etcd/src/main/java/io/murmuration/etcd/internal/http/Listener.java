@@ -6,7 +6,7 @@ import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.http.internal.Connection;
 import io.murmuration.http.internal.Exchange;
-import io.murmuration.http.internal.HttpServer;
+import io.murmuration.http.internal.PortSocket;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.security.LiveKeys;
 import io.netty.channel.EventLoopGroup;
@@ -34,7 +34,7 @@ public final class Listener {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("murmuration-etcd", true), NioIoHandler.newFactory());
     private final HttpLink.Port port;
-    private final HttpServer server;
+    private final PortSocket server;
     private final Supplier<CompletionStage<?>> leader;
     private final Consumer<Exchange> router;
     private boolean asked;
@@ -46,7 +46,7 @@ public final class Listener {
                 methods, new PortThread(loop), new ClientMemoryLimit(heapBytes / 8), new HashSet<>(), mostStreams);
         this.leader = leader;
         router = new Router(port, keys);
-        server = new HttpServer("etcd", (int) Math.min(heapBytes >> 15, 65_536), keys, this::accept);
+        server = new PortSocket("etcd", (int) Math.min(heapBytes >> 15, 65_536), keys, this::accept);
     }
 
     /**

@@ -13,7 +13,7 @@ import io.murmuration.etcd.internal.call.Stream;
 import io.murmuration.etcd.internal.proto.KeyValue;
 import io.murmuration.etcd.internal.proto.RangeResponse;
 import io.murmuration.etcd.internal.proto.ResponseHeader;
-import io.murmuration.http.internal.HttpServer;
+import io.murmuration.http.internal.PortSocket;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import io.netty.buffer.Unpooled;
@@ -422,7 +422,7 @@ class PortTest {
     void aClientWithOpenCallsThatAnswersNoPingIsGoneAfterAMinute() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        new HttpServer("etcd", 1, null, client -> channel.pipeline().addLast(Http2Server.of(client, unanswered -> {})))
+        new PortSocket("etcd", 1, null, client -> channel.pipeline().addLast(Http2Server.of(client, unanswered -> {})))
                 .accept(channel);
         channel.writeInbound(Unpooled.wrappedBuffer(callsAtOnce(1, Buffer.buffer())));
         Runnable look = () -> {

@@ -42,12 +42,12 @@ import org.slf4j.LoggerFactory;
  * The socket of a port, and its connections. When there are too many, one that has not sent a
  * complete request gives way to a new one. All methods but {@link #open} are for the port's thread.
  */
-public final class HttpServer {
+public final class PortSocket {
 
     /** When the port closes, requests that have begun get so long for their answers. */
     public static final Duration LAST_ANSWERS = Duration.ofSeconds(2);
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PortSocket.class);
     private static final long TICK_SECONDS = 10;
     private static final int LEAST_BACKLOG = 4_096;
 
@@ -81,7 +81,7 @@ public final class HttpServer {
      * @param keys null without TLS
      * @param accepted adds the handlers of a new connection
      */
-    public HttpServer(String product, int most, @Nullable LiveKeys keys, Consumer<Connection> accepted) {
+    public PortSocket(String product, int most, @Nullable LiveKeys keys, Consumer<Connection> accepted) {
         this.product = product;
         this.most = most;
         this.accepted = accepted;
@@ -202,7 +202,7 @@ public final class HttpServer {
         Channel listening = Objects.requireNonNull(socket);
         CompletableFuture<Void> closed = CompletableFuture.allOf(
                 Stream.concat(Stream.of(listening), all().stream().map(connection -> connection.channel))
-                        .map(HttpServer::close)
+                        .map(PortSocket::close)
                         .toArray(CompletableFuture[]::new));
         var unused = listening
                 .eventLoop()
