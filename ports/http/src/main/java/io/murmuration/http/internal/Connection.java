@@ -37,15 +37,15 @@ public final class Connection {
     /** Closes it after this time, or some seconds later, unless another time is set before. */
     public void expireIn(Duration time) {
         expires = true;
-        expiryNanos = System.nanoTime() + time.toNanos();
+        expiryNanos = channel.eventLoop().ticker().nanoTime() + time.toNanos();
     }
 
     public void neverExpire() {
         expires = false;
     }
 
-    void tick(long nowNanos) {
-        if (expires && nowNanos - expiryNanos > 0) {
+    void tick() {
+        if (expires && channel.eventLoop().ticker().nanoTime() - expiryNanos > 0) {
             abort();
         }
     }

@@ -115,8 +115,7 @@ public final class PortSocket {
                     bound.cause());
         }
         socket = bound.channel();
-        var unused = loop.scheduleWithFixedDelay(
-                () -> tick(System.nanoTime()), TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
+        var unused = loop.scheduleWithFixedDelay(this::tick, TICK_SECONDS, TICK_SECONDS, TimeUnit.SECONDS);
         return address();
     }
 
@@ -179,9 +178,9 @@ public final class PortSocket {
         }
     }
 
-    void tick(long nowNanos) {
+    void tick() {
         hasWarned = false;
-        all().forEach(connection -> connection.tick(nowNanos));
+        all().forEach(Connection::tick);
     }
 
     public int connections() {

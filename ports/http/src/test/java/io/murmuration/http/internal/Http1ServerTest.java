@@ -7,9 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** How a connection ends. The tests of the ports have real sockets. */
@@ -74,7 +74,8 @@ class Http1ServerTest {
         assertThat(exchanges).hasSize(1);
         assertThat(channel.isOpen()).isTrue();
 
-        server.tick(System.nanoTime() + Duration.ofSeconds(61).toNanos());
+        channel.advanceTimeBy(61, TimeUnit.SECONDS);
+        server.tick();
         assertThat(channel.isOpen()).isFalse();
         assertThat(server.connections()).isZero();
     }
