@@ -115,7 +115,8 @@ class ConsulPortTest {
         assertThat(exchange(chunked + "GET /v1/kv/?keys HTTP/1.1\r\n\r\n"))
                 .containsSubsequence("200 OK", "true", "200 OK", "[\"a+ü\"]");
         assertThat(exchange("PUT /v1/kv/b HTTP/1.1\r\nContent-Length: 524289\r\n\r\n"))
-                .startsWith("HTTP/1.1 413");
+                .startsWith("HTTP/1.1 413")
+                .contains("too large");
         assertThat(exchange("GET /v1/kv/%zz HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400");
         assertThat(exchange("PUT /v1/kv/b HTTP/1.1\r\nOrigin: http://example.org\r\n\r\n"))
                 .startsWith("HTTP/1.1 403");

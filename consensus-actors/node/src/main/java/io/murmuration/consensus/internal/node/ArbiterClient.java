@@ -48,7 +48,10 @@ final class ArbiterClient implements ArbiterCalls {
     /** The cluster that has found no backups of others; 0 for none. */
     private volatile long heir;
 
-    /** The backup that this record names. */
+    /**
+     * The backup that this record names, if it has a lease. A {@code backup.dir} gets a file at each
+     * interval, as people watch the age of its files.
+     */
     private volatile @Nullable Saved named;
 
     ArbiterClient(CoordinationActor node, Arbiter arbiter, TransientBackups backups, TransientStorage storage) {
@@ -164,7 +167,7 @@ final class ArbiterClient implements ArbiterCalls {
         if (record != null && !known.isUnrecorded()) {
             backups.recordNames(record.backup());
         }
-        named = record == null ? null : record.backup();
+        named = record == null || record.leaseMillis() == 0 ? null : record.backup();
         watch.publish(new ArbiterWatch.Status(
                 place(),
                 record == null ? 0 : record.generation(),

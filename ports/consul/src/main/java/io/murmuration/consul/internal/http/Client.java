@@ -44,7 +44,10 @@ final class Client extends ChannelInboundHandlerAdapter {
     private static final Duration STALLED = Duration.ofSeconds(60);
 
     private static final Duration IDLE = Duration.ofMinutes(10);
-    private static final String TOO_LARGE = "Value exceeds " + BODY_BYTES + " byte limit";
+
+    /** Terraform splits its state when it reads "too large". */
+    private static final String TOO_LARGE = "Value exceeds " + BODY_BYTES + " byte limit: the request is too large";
+
     private static final String NO_ROOM =
             "the requests and answers of other clients fill this port's memory: try again";
 
