@@ -24,6 +24,12 @@ public sealed interface GroupEvent {
     /** A leader with a majority responds again. */
     record QuorumRegained(long lostNanos) implements GroupEvent {}
 
+    /**
+     * A working majority has been ahead of this replica for ten seconds, or that has ended. A new
+     * replica reports nothing before it has caught up once.
+     */
+    record Lag(boolean isBehind) implements GroupEvent {}
+
     /** Reported by a leader: the state has reached most of the size at which it refuses data. */
     record StateFills(long takenBytes, long limitBytes) implements GroupEvent {}
 

@@ -112,6 +112,12 @@ public final class GroupReplica {
 
     private boolean diskFull;
 
+    /** Whether it has started with an empty log. */
+    private boolean isNew;
+
+    /** What the last {@link GroupEvent.Lag} has said. */
+    private boolean isBehind;
+
     /** Asks the leader for a snapshot in the next turn. */
     private @Nullable HeartbeatReply stuck;
 
@@ -176,6 +182,7 @@ public final class GroupReplica {
             }
             snapshots.startsAt(newest);
         }
+        isNew = newest == null && log.lastIndex() == 0;
         tickedNanos = nowNanos - settings.tickNanos();
         // The core continues right after the snapshot's state. From an earlier index it would hand
         // out entries twice; from the stored commit index it would skip some.
@@ -429,9 +436,29 @@ public final class GroupReplica {
             checkLeadership();
         } while (raft().hasReady());
         afterApply(applied, restored != null);
+        checkLag();
         boolean applies = !isReplacingState() && applier.hasMore();
         boolean restores = installer.isUnderWay() && !snapshots.isUnderWay();
         return applies || restores || canRebuild() || raft().hasReady() || requestDispatcher.hasMore();
+    }
+
+    /** Sends watches to other replicas if this one lags. */
+    private void checkLag() {
+        LagMonitor lag = context.lag;
+        boolean lagged = lag.lags();
+        lag.applied(state.index(), context.nowNanos());
+        if (lag.lags() && !lagged) {
+            watches.moveAway("this replica has fallen behind the majority");
+        }
+        // Other replicas answer all calls of a node whose own is new, or has a full disk.
+        publishLag(lag.lags() && !diskFull && (!isNew || lag.hasKeptUp()));
+    }
+
+    private void publishLag(boolean now) {
+        if (now != isBehind) {
+            isBehind = now;
+            effects.publish(new GroupEvent.Lag(now));
+        }
     }
 
     /** Sends clients away while the log waits for space that a snapshot does not bring. */
@@ -683,6 +710,7 @@ public final class GroupReplica {
 
     private void stop(StopReason reason) {
         stopped = true;
+        publishLag(false);
         if (outgrown != null) {
             publishTooSmall(outgrown);
         }

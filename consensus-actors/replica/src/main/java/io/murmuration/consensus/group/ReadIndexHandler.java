@@ -35,6 +35,7 @@ final class ReadIndexHandler {
     }
 
     private static final int MAX_WAITING = 65_536;
+    private static final int MAX_GRANTED_PROBES = 1_024;
     private static final int FIRST_PLACES = 8;
 
     /** The reads of one turn, which share one ReadIndex request. */
@@ -125,6 +126,7 @@ final class ReadIndexHandler {
                 // A lease read asks no other replica, so it does not show that a majority responds.
                 if (!grant.lease()) {
                     answers.confirmed();
+                    context.lag.committed(grant.index(), context.nowNanos());
                 }
                 batch.grant = grant;
                 granted.add(batch);
@@ -204,10 +206,14 @@ final class ReadIndexHandler {
         }
     }
 
-    /** Discards probes whose response was lost. Called from time to time. */
+    /** Discards probes that are lost, or too many. Called from time to time. */
     void forgetLost() {
         while (asked.size() > 64 && asked.peekFirst().requests.count() == 0) {
             asked.removeFirst();
+        }
+        // A replica that applies nothing would keep each probe. The oldest are answered first.
+        while (granted.size() > MAX_GRANTED_PROBES && granted.get(granted.size() - 1).requests.count() == 0) {
+            granted.remove(granted.size() - 1);
         }
     }
 }

@@ -17,6 +17,8 @@ record Refusal(Outcome outcome, Reason reason, String message) {
             "the session has too many unacknowledged requests: wait for their answers and acknowledge them first");
     static final Refusal OUT_OF_ORDER = notDone(Reason.OVERLOADED, Response.Failed.OUT_OF_ORDER);
     static final Refusal OVERLOADED = notDone(Reason.OVERLOADED, "too many requests wait at this replica: retry later");
+    static final Refusal LAGS =
+            notDone(Reason.UNAVAILABLE, "this replica has fallen behind the majority, ask another one");
     static final Refusal SESSIONS_FULL = notDone(
             Reason.OVERLOADED, Response.Failed.SESSION_LIMIT + ": close some sessions, or wait until some expire");
     static final Refusal LEADERSHIP_LOST = new Refusal(

@@ -27,6 +27,7 @@ final class ReplicaContext {
     final GroupEffects effects;
     final HeldRedirects heldRedirects = new HeldRedirects();
     final PermitGate gate;
+    final LagMonitor lag = new LagMonitor();
 
     /** As it was measured last. */
     DiskSpace disk = DiskSpace.UNLIMITED;

@@ -156,7 +156,9 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     }
 
     private void dispatchRare(long origin, Request request) {
-        if (request instanceof Request.OpenWatch open) {
+        if (request instanceof Request.OpenWatch && context.lag.lags()) {
+            context.refuse(origin, request.id(), Refusal.LAGS);
+        } else if (request instanceof Request.OpenWatch open) {
             watches.open(origin, open);
         } else if (request instanceof Request.AckWatch ack) {
             watches.ack(origin, ack);
@@ -183,7 +185,9 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
 
     private void query(long origin, Request.Query query, long arrivedNanos) {
         ReadMode mode = query.mode();
-        if (mode instanceof ReadMode.AtLeast atLeast) {
+        if (mode instanceof ReadMode.AtLeast && context.lag.lags()) {
+            context.refuse(origin, query.id(), Refusal.LAGS);
+        } else if (mode instanceof ReadMode.AtLeast atLeast) {
             localReads.takeAtLeast(origin, query, atLeast, arrivedNanos);
         } else if (mode instanceof ReadMode.Stale stale) {
             takeStale(origin, query, stale, queryExecutor.isFree());

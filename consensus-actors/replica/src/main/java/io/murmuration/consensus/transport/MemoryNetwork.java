@@ -36,6 +36,7 @@ public final class MemoryNetwork {
     private final Map<Route, Long> routes = new LinkedHashMap<>();
     private final Set<Route> cuts = new LinkedHashSet<>();
     private final Set<String> rejected = new LinkedHashSet<>();
+    private final Set<String> starved = new LinkedHashSet<>();
     private long serial;
     private long dropped;
 
@@ -93,6 +94,7 @@ public final class MemoryNetwork {
         synchronized (lock) {
             cuts.clear();
             rejected.clear();
+            starved.clear();
         }
     }
 
@@ -110,9 +112,17 @@ public final class MemoryNetwork {
         }
     }
 
-    /** Ends the effect of {@link #reject}. */
+    /** Drops the entries and snapshots that are sent to an endpoint, until {@link #accept}. */
+    public void starve(String endpoint) {
+        synchronized (lock) {
+            starved.add(endpoint);
+        }
+    }
+
+    /** Ends the effects of {@link #reject} and {@link #starve}. */
     public void accept(String endpoint) {
         synchronized (lock) {
+            starved.remove(endpoint);
             rejected.remove(endpoint);
         }
     }
@@ -217,13 +227,15 @@ public final class MemoryNetwork {
             synchronized (lock) {
                 Route route = new Route(endpoint, to);
                 MemoryTransport target = nodes.get(to);
-                if (!open || cuts.contains(route)) {
+                Lane lane = Lane.of(packet);
+                boolean isStarved = starved.contains(to) && (lane == Lane.LOG || lane == Lane.BULK);
+                if (!open || cuts.contains(route) || isStarved) {
                     dropped++;
                 } else if (target == null || rejected.contains(to) || rejected.contains(endpoint)) {
                     dropped++;
                     run(mine -> mine.unreachable(to, true, "no node has this endpoint"));
                 } else {
-                    LinkFrame answer = target.handshake.answer(handshake.greeting(Lane.of(packet), endpoint));
+                    LinkFrame answer = target.handshake.answer(handshake.greeting(lane, endpoint));
                     if (answer instanceof LinkFrame.Refused refused) {
                         dropped++;
                         run(mine -> mine.unreachable(to, false, "refused: " + refused.why()));

@@ -1,5 +1,6 @@
 package io.murmuration.testkit.cluster;
 
+import akka.annotation.InternalApi;
 import io.murmuration.testkit.cluster.Node.State;
 import java.util.List;
 import org.slf4j.Logger;
@@ -59,6 +60,16 @@ public final class Faults {
         inject(node, "put a firewall around", State.RUNNING, State.PAUSED);
         links.connections.reject(Links.endpoint(node.number()));
         links.connections.reject(Links.client(node.number()));
+    }
+
+    /**
+     * Drops the entries and snapshots that are sent to a node, so that it falls behind while it
+     * hears the leader. It lasts until {@link #heal()}.
+     */
+    @InternalApi
+    public void starve(Node node) {
+        inject(node, "starve", State.RUNNING, State.PAUSED);
+        links.connections.starve(Links.endpoint(node.number()));
     }
 
     /** Restores the link between two nodes. */
