@@ -43,7 +43,7 @@ final class JoinReminder {
     }
 
     private void remind(String user) {
-        if (isOutside()) {
+        if (isOutside() && !published.isJoinPlanned()) {
             LOG.warn(
                     "this node has not joined a cluster, and sees no members: waiting={} advice={}",
                     user,

@@ -248,6 +248,12 @@ public final class Membership implements Extension {
         return node.listen(listener, executor, true);
     }
 
+    /** Notes that the toolkit is going to call {@link #join}, so that nobody is told to. */
+    @InternalApi
+    public void joinsByItself() {
+        node.published().joinIsPlanned();
+    }
+
     /** Does what {@link #listen} does, without a warning if this node never joins. */
     @InternalApi
     public Listening listenIfJoined(MembershipListener listener, Executor executor) {

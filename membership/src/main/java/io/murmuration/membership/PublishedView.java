@@ -29,6 +29,7 @@ final class PublishedView {
     private volatile Seeds seeds = Seeds.UNKNOWN;
     private volatile MembershipView view;
     private volatile @Nullable NodeId self;
+    private volatile boolean isJoinPlanned;
     private volatile Runnable onChange = () -> {};
     private volatile Consumer<String> onUse = user -> {};
 
@@ -105,6 +106,15 @@ final class PublishedView {
     /** Notes that {@code user}, such as "a subscriber", needs members. */
     void usedBy(String user) {
         onUse.accept(user);
+    }
+
+    /** Notes that the toolkit itself is going to join. */
+    void joinIsPlanned() {
+        isJoinPlanned = true;
+    }
+
+    boolean isJoinPlanned() {
+        return isJoinPlanned;
     }
 
     /** Sets what is called when something needs members. */

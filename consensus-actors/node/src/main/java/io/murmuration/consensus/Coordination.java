@@ -460,15 +460,25 @@ public final class Coordination implements Extension {
     /** Joins the membership if the settings say how to, and does nothing otherwise. */
     private CompletionStage<?> joinMembership() {
         reminder.starting();
-        Membership membership = Membership.get(system);
+        return knowsHowToJoin() ? Membership.get(system).join() : CompletableFuture.completedStage(null);
+    }
+
+    private boolean knowsHowToJoin() {
         com.typesafe.config.Config written = system.settings().config().getConfig("murmuration.membership");
-        boolean known = membership.settings().discovery().looksForOthers()
+        boolean known = Membership.get(system).settings().discovery().looksForOthers()
                 || !List.of().equals(written.getValue("seeds").unwrapped())
                 || !SettingsReader.of(written).is("discovery.method", "config")
                 || settings.founders().expect() == 1;
-        return known && settings.contacts().addresses().isEmpty()
-                ? membership.join()
-                : CompletableFuture.completedStage(null);
+        return known && settings.contacts().addresses().isEmpty();
+    }
+
+    /** Notes that a port is going to start this node, so that nobody is told to. */
+    @InternalApi
+    public void startsByItself() {
+        if (knowsHowToJoin()) {
+            Membership.get(system).joinsByItself();
+        }
+        reminder.starting();
     }
 
     private static IllegalStateException notAMember(Throwable failure) {

@@ -11,6 +11,7 @@ import akka.annotation.InternalApi;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.SingletonWorker;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
@@ -35,6 +36,7 @@ import io.murmuration.services.internal.ServiceFeed;
 import io.murmuration.services.internal.ServicesActor;
 import io.murmuration.services.internal.SiteCopies;
 import io.murmuration.services.internal.SyntheticActor;
+import io.murmuration.services.internal.dns.CatalogSource;
 import io.murmuration.services.internal.dns.DnsServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -71,6 +73,11 @@ public final class Services implements Extension {
 
     private static final Logger LOG = LoggerFactory.getLogger(Services.class);
 
+    private static final String DEFINED = "the instances of its settings";
+
+    /** Look-ups wait so long for instances that a working store does not take, as it is full. */
+    private static final Duration REGISTERING = Duration.ofSeconds(10);
+
     private final ActorSystem<?> system;
     private final ServicesSettings settings;
     private final Membership membership;
@@ -98,8 +105,8 @@ public final class Services implements Extension {
         membership = Membership.get(system);
         kv = Coordination.get(system).kv();
         // A client needs no members, but the instances of the settings wait for a join.
-        members =
-                Members.of(membership, isMember(system) || !settings.instances().isEmpty());
+        members = Members.of(
+                membership, isMember(system) || !settings.instances().isEmpty(), Surroundings.of(system)::nowNanos);
         external = new ExternalInstances(kv, members);
         CheckRunner runner = new Probes(settings.scripts(), system.dispatchers().lookup(Aside.CHECKS));
         registry = system.systemActorOf(
@@ -217,6 +224,9 @@ public final class Services implements Extension {
     /** Registers the instances of the settings as soon as this node is a member. */
     @InternalApi
     public synchronized void registerDefined() {
+        if (!deferred && defined.isEmpty() && !settings.instances().isEmpty() && isMember(system)) {
+            ServingNode.get(system).restores(DEFINED);
+        }
         deferred = false;
         members.whenJoined(this::registerMissing);
     }
@@ -224,6 +234,19 @@ public final class Services implements Extension {
     private synchronized void registerMissing() {
         if (!deferred && defined.isEmpty()) {
             settings.instances().forEach(this::registerDefined);
+            awaitDefined();
+        }
+    }
+
+    private void awaitDefined() {
+        ServingNode node = ServingNode.get(system);
+        var unused = CompletableFuture.allOf(defined.stream()
+                        .map(each -> each.registered().toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, failure) -> node.restored(DEFINED));
+        if (!defined.isEmpty()) {
+            node.start();
+            node.reached().thenRun(() -> kv.timing().after(REGISTERING, () -> node.restored(DEFINED)));
         }
     }
 
@@ -242,6 +265,7 @@ public final class Services implements Extension {
     @InternalApi
     public synchronized void deferDefined() {
         deferred = true;
+        ServingNode.get(system).restored(DEFINED);
         defined.forEach(Registration::close);
         defined.clear();
     }
@@ -514,11 +538,12 @@ public final class Services implements Extension {
                 Set<String> own = settings.instances().stream()
                         .map(ServiceDefinition::service)
                         .collect(Collectors.toSet());
-                DnsServer server =
-                        DnsServer.start(copy, own, bind, settings.dns().ttl().toSeconds());
+                CatalogSource source = new CatalogSource(copy, own, ServingNode.get(system), members, System::nanoTime);
+                DnsServer server = DnsServer.start(source, bind, settings.dns().ttl().toSeconds());
                 dnsServer = server;
                 system.getWhenTerminated().thenRun(server::close);
                 if (isMember(system)) {
+                    members.add(copy.here()::noteMissed);
                     members.whenJoined(copy::start);
                 } else {
                     copy.start();

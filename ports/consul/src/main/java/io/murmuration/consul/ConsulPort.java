@@ -1,24 +1,20 @@
 package io.murmuration.consul;
 
-import akka.Done;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
-import io.murmuration.consensus.internal.node.StartingPorts;
-import io.murmuration.consensus.transport.Aside;
+import io.murmuration.consensus.internal.node.ServingNode;
+import io.murmuration.consensus.internal.port.PortLife;
+import io.murmuration.consul.internal.port.LookUps;
 import io.murmuration.consul.internal.port.Port;
 import io.murmuration.consul.internal.port.PortSettings;
 import io.murmuration.services.internal.ConsulFigures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,16 +31,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConsulPort implements Extension {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConsulPort.class);
+    private final PortLife life;
 
-    private final ActorSystem<?> system;
-    private final PortSettings settings;
-    private final AtomicBoolean started = new AtomicBoolean();
-    private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
-
-    private ConsulPort(ActorSystem<?> system, PortSettings settings) {
-        this.system = system;
-        this.settings = settings;
+    private ConsulPort(ActorSystem<?> system) {
+        PortSettings settings = PortSettings.from(system.settings().config());
+        Logger log = LoggerFactory.getLogger(ConsulPort.class);
+        life = new PortLife(system, "Consul", log, settings.address(), new Protocol(system, settings))
+                .startedIfEnabled();
     }
 
     /**
@@ -72,39 +65,32 @@ public final class ConsulPort implements Extension {
      *     is also logged
      */
     public CompletionStage<InetSocketAddress> start() {
-        if (started.compareAndSet(false, true)) {
-            StartingPorts.get(system).opens("Consul");
-            system.dispatchers().lookup(Aside.WORK).execute(this::open);
-        }
-        return address.minimalCompletionStage();
+        return life.start();
     }
 
-    private void open() {
-        try {
+    private record Protocol(ActorSystem<?> system, PortSettings settings) implements PortLife.Protocol {
+
+        @Override
+        public void announce(ServingNode node) {
+            node.restores(LookUps.REGISTRATIONS);
+        }
+
+        @Override
+        public PortLife.Open open(InetSocketAddress at) throws IOException {
             if (!Coordination.get(system).settings().contacts().addresses().isEmpty()) {
                 throw new IllegalArgumentException("the port needs a member of the cluster, and a process with "
                         + "murmuration.consensus.contacts is none");
             }
-            InetSocketAddress bind = new InetSocketAddress(settings.bindHost(), settings.bindPort());
-            if (bind.isUnresolved()) {
-                throw new UnknownHostException(PortSettings.ROOT + ".bind.host: no address is known for the name '"
-                        + settings.bindHost() + "'");
-            }
             Port port = new Port(system, settings);
-            InetSocketAddress bound = port.open(bind);
+            InetSocketAddress bound = port.open(at);
             system.getWhenTerminated().thenRun(port::endThread);
-            CoordinatedShutdown.get(system)
-                    .addTask(
-                            CoordinatedShutdown.PhaseServiceUnbind(),
-                            "murmuration-close-consul",
-                            () -> port.close().thenApply(closed -> Done.getInstance()));
-            LOG.info("Consul port opened: address={}", bound);
-            address.complete(bound);
-        } catch (IOException | RuntimeException | LinkageError e) { // Akka ends the process at the last
-            LOG.error("Consul port not opened: {}", e.getMessage());
-            ConsulFigures.notOpen(String.valueOf(e.getMessage())).report(system);
-            StartingPorts.get(system).report("Consul", String.valueOf(e.getMessage()));
-            address.completeExceptionally(e);
+            return new PortLife.Open(bound, port::close);
+        }
+
+        @Override
+        public void notOpened(ServingNode node, String why) {
+            node.restored(LookUps.REGISTRATIONS);
+            ConsulFigures.notOpen(why).report(system);
         }
     }
 
@@ -122,12 +108,7 @@ public final class ConsulPort implements Extension {
 
         @Override
         public ConsulPort createExtension(ActorSystem<?> system) {
-            ConsulPort port =
-                    new ConsulPort(system, PortSettings.from(system.settings().config()));
-            if (port.settings.enabled()) {
-                port.start();
-            }
-            return port;
+            return new ConsulPort(system);
         }
     }
 }

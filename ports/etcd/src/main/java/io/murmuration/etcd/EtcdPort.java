@@ -1,21 +1,16 @@
 package io.murmuration.etcd;
 
-import akka.Done;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.murmuration.consensus.internal.node.HeapShares;
-import io.murmuration.consensus.internal.node.StartingPorts;
-import io.murmuration.consensus.transport.Aside;
+import io.murmuration.consensus.internal.node.ServingNode;
+import io.murmuration.consensus.internal.port.PortLife;
 import io.murmuration.etcd.internal.Services;
 import io.murmuration.etcd.internal.http.Listener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,19 +21,19 @@ import org.slf4j.LoggerFactory;
  * <p>With {@code murmuration.etcd.enabled = on} it opens with the actor system; otherwise {@link
  * #start} opens it. It may open before the node belongs to a cluster: clients of gRPC
  * then wait, or use other nodes. It closes with the actor system.
+ *
+ * <p>The port starts a node that nothing else has started: at the first connection, or after five
+ * seconds.
  */
 public final class EtcdPort implements Extension {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdPort.class);
+    private final PortLife life;
 
-    private final ActorSystem<?> system;
-    private final EtcdSettings settings;
-    private final AtomicBoolean started = new AtomicBoolean();
-    private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
-
-    private EtcdPort(ActorSystem<?> system, EtcdSettings settings) {
-        this.system = system;
-        this.settings = settings;
+    private EtcdPort(ActorSystem<?> system) {
+        EtcdSettings settings = EtcdSettings.from(system.settings().config());
+        Logger log = LoggerFactory.getLogger(EtcdPort.class);
+        life = new PortLife(system, "etcd", log, settings.address(), at -> open(system, settings, at))
+                .startedIfEnabled();
     }
 
     /**
@@ -59,38 +54,17 @@ public final class EtcdPort implements Extension {
      *     bound. A failure is also logged
      */
     public CompletionStage<InetSocketAddress> start() {
-        if (started.compareAndSet(false, true)) {
-            StartingPorts.get(system).opens("etcd");
-            system.dispatchers().lookup(Aside.WORK).execute(this::open);
-        }
-        return address.minimalCompletionStage();
+        return life.start();
     }
 
-    private void open() {
-        try {
-            InetSocketAddress bind = new InetSocketAddress(settings.bindHost(), settings.bindPort());
-            if (bind.isUnresolved()) {
-                throw new UnknownHostException(EtcdSettings.ROOT + ".bind.host: no address is known for the name '"
-                        + settings.bindHost() + "'");
-            }
-            Services services = new Services(system, settings.progressInterval());
-            long heapBytes = HeapShares.of(system.settings().config()).bytes();
-            Listener listener = Listener.open(system, bind, services.methods(), heapBytes, services::leaderReached);
-            // Clients turn to other nodes while this one can still answer what it has begun.
-            CoordinatedShutdown.get(system)
-                    .addTask(
-                            CoordinatedShutdown.PhaseServiceUnbind(),
-                            "murmuration-close-etcd",
-                            () -> listener.close().thenApply(closed -> Done.getInstance()));
-            services.listening(listener.address(), settings.clientUrl());
-            LOG.info("etcd port opened: address={}", listener.address());
-            StartingPorts.get(system).report("etcd", "");
-            address.complete(listener.address());
-        } catch (IOException | RuntimeException | LinkageError e) { // Akka ends the process at the last
-            LOG.error("etcd port not opened: {}", e.getMessage());
-            StartingPorts.get(system).report("etcd", String.valueOf(e.getMessage()));
-            address.completeExceptionally(e);
-        }
+    private static PortLife.Open open(ActorSystem<?> system, EtcdSettings settings, InetSocketAddress bind)
+            throws IOException {
+        Services services = new Services(system, settings.progressInterval());
+        long heapBytes = HeapShares.of(system.settings().config()).bytes();
+        Listener listener = Listener.open(system, bind, services.methods(), heapBytes, services::leaderReached);
+        services.listening(listener.address(), settings.clientUrl());
+        ServingNode.get(system).report("etcd", "");
+        return new PortLife.Open(listener.address(), listener::close);
     }
 
     /** The id of the extension, which Akka loads when an actor system starts. */
@@ -107,12 +81,7 @@ public final class EtcdPort implements Extension {
 
         @Override
         public EtcdPort createExtension(ActorSystem<?> system) {
-            EtcdPort port =
-                    new EtcdPort(system, EtcdSettings.from(system.settings().config()));
-            if (port.settings.enabled()) {
-                port.start();
-            }
-            return port;
+            return new EtcdPort(system);
         }
     }
 }

@@ -1,21 +1,15 @@
 package io.murmuration.etcd;
 
 import com.typesafe.config.Config;
-import io.murmuration.membership.SecuritySettings;
+import io.murmuration.consensus.internal.port.PortAddress;
 import io.murmuration.membership.SettingsReader;
-import io.murmuration.membership.member.Address;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The settings of the port. {@code reference.conf} explains each value.
- *
- * @param insecure whether the port may be reachable from other machines
- */
-record EtcdSettings(
-        boolean enabled, String bindHost, int bindPort, String clientUrl, boolean insecure, Duration progressInterval) {
+/** The settings of the port. {@code reference.conf} explains each value. */
+record EtcdSettings(PortAddress address, String clientUrl, Duration progressInterval) {
 
     static final String ROOT = "murmuration.etcd";
 
@@ -25,15 +19,6 @@ record EtcdSettings(
             SettingsReader.keys("enabled", "bind.host", "bind.port", "client-url", "insecure", "progress-interval");
 
     EtcdSettings {
-        if (bindPort < 0 || bindPort > 65_535) {
-            throw new IllegalArgumentException("bind.port = " + bindPort + ": must be from 0 to 65535");
-        }
-        try {
-            new Address(bindHost, 1);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "bind.host = '" + bindHost + "': must be a name or an IP address without a port", e);
-        }
         if (!clientUrl.isEmpty() && !isReachable(clientUrl)) {
             throw new IllegalArgumentException(
                     "client-url = '" + clientUrl + "': must be empty, or like http://etcd.example.com:2379");
@@ -41,11 +26,6 @@ record EtcdSettings(
         if (progressInterval.compareTo(Duration.ofMillis(100)) < 0) {
             throw new IllegalArgumentException(
                     "progress-interval = " + progressInterval.toMillis() + " ms: must be at least 100 ms");
-        }
-        if (!insecure && !Address.isLoopback(bindHost)) {
-            throw new IllegalArgumentException("bind.host = '" + bindHost + "': is reachable from other machines, and "
-                    + "any of them could change the store: give the cluster keys, or set insecure = on if the network "
-                    + "is trusted");
         }
     }
 
@@ -61,13 +41,7 @@ record EtcdSettings(
     static EtcdSettings from(Config application) {
         SettingsReader read = new SettingsReader(ROOT, SettingsReader.block(application, ROOT));
         read.refuseUnknown(KEYS);
-        boolean secured = SecuritySettings.from(application).keys() != null;
-        return read.made(() -> new EtcdSettings(
-                read.onOff("enabled"),
-                read.text("bind.host"),
-                read.wholeNumber("bind.port"),
-                read.text("client-url"),
-                read.onOff("insecure") || secured,
-                read.duration("progress-interval")));
+        PortAddress address = PortAddress.from(application, ROOT, "the store");
+        return read.made(() -> new EtcdSettings(address, read.text("client-url"), read.duration("progress-interval")));
     }
 }

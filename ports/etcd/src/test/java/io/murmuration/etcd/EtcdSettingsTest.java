@@ -3,6 +3,7 @@ package io.murmuration.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.internal.port.PortAddress;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -10,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdSettingsTest {
 
     private static EtcdSettings with(String clientUrl) {
-        return new EtcdSettings(true, "127.0.0.1", 2379, clientUrl, false, Duration.ofSeconds(5));
+        PortAddress address = new PortAddress(EtcdSettings.ROOT, true, "127.0.0.1", 2379, false);
+        return new EtcdSettings(address, clientUrl, Duration.ofSeconds(5));
     }
 
     @ParameterizedTest

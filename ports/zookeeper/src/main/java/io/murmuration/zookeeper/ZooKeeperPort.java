@@ -1,7 +1,5 @@
 package io.murmuration.zookeeper;
 
-import akka.Done;
-import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -9,18 +7,14 @@ import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
-import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
-import io.murmuration.consensus.internal.node.StartingPorts;
+import io.murmuration.consensus.internal.node.ServingNode;
+import io.murmuration.consensus.internal.port.PortLife;
 import io.murmuration.consensus.machine.QuietTimes;
-import io.murmuration.consensus.transport.Aside;
 import io.murmuration.zookeeper.internal.port.Sockets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,16 +32,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class ZooKeeperPort implements Extension {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperPort.class);
+    private final PortLife life;
 
-    private final ActorSystem<?> system;
-    private final ZooKeeperSettings settings;
-    private final AtomicBoolean started = new AtomicBoolean();
-    private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
-
-    private ZooKeeperPort(ActorSystem<?> system, ZooKeeperSettings settings) {
-        this.system = system;
-        this.settings = settings;
+    private ZooKeeperPort(ActorSystem<?> system) {
+        ZooKeeperSettings settings = ZooKeeperSettings.from(system.settings().config());
+        Logger log = LoggerFactory.getLogger(ZooKeeperPort.class);
+        life = new PortLife(system, "ZooKeeper", log, settings.address(), new Protocol(system, settings))
+                .startedIfEnabled();
     }
 
     /**
@@ -75,41 +66,31 @@ public final class ZooKeeperPort implements Extension {
      *     failure is also logged
      */
     public CompletionStage<InetSocketAddress> start() {
-        if (started.compareAndSet(false, true)) {
-            StartingPorts.get(system).opens("ZooKeeper");
-            StartingPorts.get(system)
-                    .allows(QuietTimes.of(
-                            QuietTimes.Kind.ZOOKEEPER, settings.server().maxTimeoutMillis()));
-            system.dispatchers().lookup(Aside.WORK).execute(this::open);
-        }
-        return address.minimalCompletionStage();
+        return life.start();
     }
 
-    private void open() {
-        try {
+    private record Protocol(ActorSystem<?> system, ZooKeeperSettings settings) implements PortLife.Protocol {
+
+        @Override
+        public void announce(ServingNode node) {
+            node.allows(
+                    QuietTimes.of(QuietTimes.Kind.ZOOKEEPER, settings.server().maxTimeoutMillis()));
+        }
+
+        @Override
+        public PortLife.Open open(InetSocketAddress at) throws IOException {
             Coordination coordination = Coordination.get(system);
             if (coordination.settings().role() == CoordinationSettings.Role.CLIENT) {
                 throw new IllegalArgumentException(ZooKeeperSettings.NEEDS_REPLICA);
             }
-            InetSocketAddress bind = new InetSocketAddress(settings.bindHost(), settings.bindPort());
-            if (bind.isUnresolved()) {
-                throw new UnknownHostException(ZooKeeperSettings.ROOT + ".bind.host: no address is known for the name '"
-                        + settings.bindHost() + "'");
-            }
-            Sockets sockets = Sockets.open(system, coordination, bind, settings.insecure(), settings.server());
-            // Clients move to other nodes while this one can still renew their sessions.
-            CoordinatedShutdown.get(system)
-                    .addTask(
-                            CoordinatedShutdown.PhaseServiceUnbind(),
-                            "murmuration-close-zookeeper",
-                            () -> sockets.close().thenApply(closed -> Done.getInstance()));
-            LOG.info("ZooKeeper port opened: address={}", sockets.address());
-            address.complete(sockets.address());
-        } catch (IOException | RuntimeException e) {
-            LOG.error("ZooKeeper port not opened: {}", e.getMessage());
-            LocalTree.get(system).report(PortFigures.notOpen(String.valueOf(e.getMessage())));
-            StartingPorts.get(system).report("ZooKeeper", String.valueOf(e.getMessage()));
-            address.completeExceptionally(e);
+            Sockets sockets =
+                    Sockets.open(system, coordination, at, settings.address().insecure(), settings.server());
+            return new PortLife.Open(sockets.address(), sockets::close);
+        }
+
+        @Override
+        public void notOpened(ServingNode node, String why) {
+            node.tree().report(PortFigures.notOpen(why));
         }
     }
 
@@ -127,12 +108,7 @@ public final class ZooKeeperPort implements Extension {
 
         @Override
         public ZooKeeperPort createExtension(ActorSystem<?> system) {
-            ZooKeeperPort port = new ZooKeeperPort(
-                    system, ZooKeeperSettings.from(system.settings().config()));
-            if (port.settings.enabled()) {
-                port.start();
-            }
-            return port;
+            return new ZooKeeperPort(system);
         }
     }
 }

@@ -3,16 +3,15 @@ package io.murmuration.zookeeper;
 import com.typesafe.config.Config;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.internal.port.PortAddress;
 import io.murmuration.consensus.znode.Identity;
-import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.SettingsReader;
-import io.murmuration.membership.member.Address;
 import io.murmuration.zookeeper.internal.server.ServerSettings;
 import java.time.Duration;
 import java.util.SortedSet;
 
 /** The settings of the port. {@code reference.conf} explains each value. */
-record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean insecure, ServerSettings server) {
+record ZooKeeperSettings(PortAddress address, ServerSettings server) {
 
     static final String ROOT = "murmuration.zookeeper";
 
@@ -37,23 +36,8 @@ record ZooKeeperSettings(boolean enabled, String bindHost, int bindPort, boolean
         if (read.onOff("enabled") && SettingsReader.of(application).is(ROLE, "client")) {
             throw read.bad("enabled", "off: " + NEEDS_REPLICA);
         }
-        String host =
-                read.parsed("bind.host", "a name or an IP address without a port", text -> new Address(text, 1).host());
-        int port = read.wholeNumber("bind.port");
-        if (port < 0 || port > 65_535) {
-            throw read.bad("bind.port", "from 0 to 65535");
-        }
-        boolean insecure = read.onOff("insecure");
-        if (!insecure
-                && !Address.isLoopback(host)
-                && SecuritySettings.from(application).keys() == null) {
-            throw read.bad(
-                    "bind.host",
-                    "loopback, or other machines could change the tree: give the cluster keys, "
-                            + "or set insecure = on if the network is trusted");
-        }
         return new ZooKeeperSettings(
-                read.onOff("enabled"), host, port, insecure, server(read, HeapShares.of(application)));
+                PortAddress.from(application, ROOT, "the tree"), server(read, HeapShares.of(application)));
     }
 
     private static ServerSettings server(SettingsReader read, HeapShares heap) {

@@ -125,6 +125,9 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
                 indexed(now.get().service()).ifPresent(capitals::add);
             } else {
                 ServiceInstance gone = instances.remove(key);
+                if (gone != null && site.isEmpty()) {
+                    members.missed(gone);
+                }
                 if (gone != null && !has(gone.service())) {
                     indexed(gone.service()).ifPresent(capitals::remove);
                 }
@@ -197,6 +200,11 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
     @Override
     public int size() {
         return instances.size();
+    }
+
+    /** Notes the instances that have gone with their node, for {@link Members#awaited}. */
+    public void noteMissed() {
+        instances.values().forEach(members::missed);
     }
 
     /** Returns whether the service has an instance, in rotation or not. */

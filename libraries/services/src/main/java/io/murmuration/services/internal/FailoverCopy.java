@@ -49,6 +49,11 @@ public final class FailoverCopy implements CatalogView {
         return here.isComplete() && (!followsSites || sites.isComplete());
     }
 
+    /** Returns the instances of this site. */
+    public CatalogCopy here() {
+        return here;
+    }
+
     /** Returns the linked sites. */
     public SiteCopies sites() {
         return sites;

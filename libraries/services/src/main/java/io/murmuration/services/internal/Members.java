@@ -2,11 +2,16 @@ package io.murmuration.services.internal;
 
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipListener;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.Rotation;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 /**
  * The newest view of the members, and who wants to know when a member comes or goes. Thread-safe.
@@ -14,10 +19,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Members implements MembershipListener {
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final Restarts restarts;
     private volatile MembershipView view;
 
-    private Members(MembershipView view) {
+    private Members(MembershipView view, LongSupplier clock) {
         this.view = view;
+        restarts = new Restarts(clock);
     }
 
     /**
@@ -26,7 +33,12 @@ public final class Members implements MembershipListener {
      * @param needsJoin whether the node warns if it does not join
      */
     public static Members of(Membership membership, boolean needsJoin) {
-        Members members = new Members(membership.view());
+        return of(membership, needsJoin, System::nanoTime);
+    }
+
+    /** Does the same with the clock of the node. */
+    public static Members of(Membership membership, boolean needsJoin, LongSupplier clock) {
+        Members members = new Members(membership.view(), clock);
         if (needsJoin) {
             membership.listen(members, Runnable::run);
         } else {
@@ -38,6 +50,21 @@ public final class Members implements MembershipListener {
     /** Returns the newest view. */
     public MembershipView view() {
         return view;
+    }
+
+    /** Notes an instance that an answer lacks from now on, for {@link #awaited}. */
+    public void missed(ServiceInstance instance) {
+        if (instance.uid() != 0 && !Rotation.isAlive(instance, view)) {
+            restarts.lost(instance);
+        }
+    }
+
+    /**
+     * Returns the services, in small letters, that have lost an instance with a node that has just
+     * come back. If one has no instance, that is not known yet to be true.
+     */
+    public Set<String> awaited() {
+        return restarts.awaited();
     }
 
     /** Calls {@code listener} whenever a member comes or goes. */
@@ -69,6 +96,14 @@ public final class Members implements MembershipListener {
 
     @Override
     public void onEvent(MembershipEvent event) {
+        if (event instanceof MembershipEvent.MemberChanged changed) {
+            Member now = changed.member();
+            Member before = view.byName().get(now.name());
+            long formerUid = before == null ? 0 : before.id().uid();
+            if (formerUid < now.id().uid()) {
+                restarts.started(now.name(), now.id().uid(), formerUid);
+            }
+        }
         view = view.apply(event);
         boolean moves = event instanceof MembershipEvent.MemberChanged
                 && !(event instanceof MembershipEvent.MemberSuspected)

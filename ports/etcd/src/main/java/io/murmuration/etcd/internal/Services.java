@@ -3,6 +3,7 @@ package io.murmuration.etcd.internal;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.etcd.internal.auth.AuthService;
 import io.murmuration.etcd.internal.auth.CallAuthenticator;
 import io.murmuration.etcd.internal.call.Headers;
@@ -15,6 +16,7 @@ import io.murmuration.etcd.internal.cluster.MetricsPage;
 import io.murmuration.etcd.internal.cluster.OwnNode;
 import io.murmuration.etcd.internal.kv.FirstRevision;
 import io.murmuration.etcd.internal.kv.KvService;
+import io.murmuration.etcd.internal.kv.LagCheck;
 import io.murmuration.etcd.internal.lease.LeaseService;
 import io.murmuration.etcd.internal.lock.LockService;
 import io.murmuration.etcd.internal.watch.LeaderCheck;
@@ -30,7 +32,8 @@ public final class Services {
     private final ActorSystem<?> system;
     private final Headers headers;
     private final Methods methods;
-    private final LeaderCheck leader;
+    private final ServingNode serving;
+    private final CompletionStage<Void> reached;
 
     public Services(ActorSystem<?> system, Duration progressInterval) {
         this.system = system;
@@ -41,9 +44,12 @@ public final class Services {
 
         CallAuthenticator gatekeeper = new CallAuthenticator(system);
 
-        leader = new LeaderCheck(coordination.kv(), headers);
-        coordination.listen(event -> leader.reached(), OwnDispatcher.of(system));
-        methods = new Methods(leader.before(node.before(new FirstRevision(coordination::kv).before(gatekeeper))));
+        serving = ServingNode.get(system);
+        reached = serving.reached().thenAccept(headers::reachedLeader);
+        coordination.listen(event -> serving.start(), OwnDispatcher.of(system));
+        LeaderCheck leader = new LeaderCheck(coordination.kv(), headers);
+        methods = new Methods(new LagCheck(serving)
+                .before(leader.before(node.before(new FirstRevision(coordination::kv).before(gatekeeper)))));
 
         long heapBytes = HeapShares.of(system.settings().config()).bytes();
 
@@ -62,7 +68,7 @@ public final class Services {
         new LeaseService(headers, coordination.kv()).addTo(methods);
         new ClusterService(system, node, headers).addTo(methods);
         new MaintenanceService(system, node, headers).addTo(methods);
-        new Health(coordination, node).addTo(methods);
+        new Health(coordination, node, serving).addTo(methods);
         new MetricsPage(system, node, methods).add();
     }
 
@@ -72,7 +78,8 @@ public final class Services {
 
     /** Completes when the node has reached a leader. Starts consensus if nothing has done so. */
     public CompletionStage<Void> leaderReached() {
-        return leader.reached();
+        serving.start();
+        return reached;
     }
 
     /**

@@ -87,6 +87,7 @@ public final class NodeProcess {
         }
         try {
             membership = Membership.get(system);
+            membership.joinsByItself();
             consensus = ConsensusOptions.isEnabled(config)
                     ? new ConsensusLifecycle(Coordination.get(system), membership)
                     : null;

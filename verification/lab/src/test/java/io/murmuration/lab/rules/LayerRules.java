@@ -131,6 +131,7 @@ final class LayerRules {
         rules.add(theDetectorNeedsTheJdkOnly());
         rules.add(theChatUsesThePublicApiOnly());
         LIBRARIES.forEach(module -> rules.add(roomsDoNotKnowTheirRoot(module)));
+        rules.add(portsReachTheNodeThroughServingNode());
         rules.add(noCycles());
         rules.add(noCyclesOfInternals());
         rules.add(pureCodeKnowsOnlyPureCode());
@@ -190,6 +191,26 @@ final class LayerRules {
                                 TOP + "consensus.api..")
                         .or(not(resideInAnyPackage(TOP + "."))))
                 .because("the chat shows what every application can do: publish what it needs, or do without")
+                .allowEmptyShould(true);
+    }
+
+    /** Beside it, they may use what it hands out, their own start, and the helpers of clients. */
+    static ArchRule portsReachTheNodeThroughServingNode() {
+        String internal = TOP + "consensus.internal.";
+        DescribedPredicate<JavaClass> hidden = resideInAnyPackage(internal + ".")
+                .and(not(resideInAnyPackage(internal + "port", internal + "client")))
+                .and(not(nameMatching(".*\\.node\\.(ServingNode|LocalTree|PortFigures|HeapShares)")));
+        return noClasses()
+                .that()
+                .resideInAnyPackage(TOP + "etcd..", TOP + "zookeeper..", TOP + "consul..", TOP + "services..")
+                .should()
+                .dependOnClassesThat(hidden)
+                .orShould()
+                .accessTargetWhere(describe(
+                        "takes the tree by itself",
+                        access -> access.getTargetOwner().getSimpleName().equals("LocalTree")
+                                && access.getName().equals("get")))
+                .because("all ports and DNS get the same answer from the node: ask ServingNode, or extend it")
                 .allowEmptyShould(true);
     }
 

@@ -91,6 +91,14 @@ class LayersTest {
     }
 
     @Test
+    void aPortThatReachesPastServingNodeIsFound() {
+        caught(
+                LayerRules.portsReachTheNodeThroughServingNode(),
+                "package io.murmuration.consensus.internal.node; public class Host {}",
+                "package io.murmuration.etcd; class Port { io.murmuration.consensus.internal.node.Host host; }");
+    }
+
+    @Test
     void aRoomThatKnowsItsRootIsFound() {
         caught(
                 LayerRules.roomsDoNotKnowTheirRoot("membership"),

@@ -35,6 +35,7 @@ public final class LocalTree implements Extension {
     private static final String BEHIND = "its replica has not caught up with the leader yet";
 
     private final Executor thread;
+    private final ServingNode node;
     private ZnodeListener listener = ZnodeListener.NONE;
     private @Nullable Store store;
     private @Nullable GroupReplica replica;
@@ -42,12 +43,12 @@ public final class LocalTree implements Extension {
     /** What the node has last said about its lack of a replica; empty if nothing. */
     private volatile String whyNone = "";
 
-    private volatile String whyNotStarted = "";
     private volatile boolean isWanted;
     private volatile Runnable whenWanted = () -> {};
     private volatile @Nullable PortFigures figures;
 
     private LocalTree(ActorSystem<?> system) {
+        node = ServingNode.get(system);
         thread = system.dispatchers().lookup(DispatcherSelector.fromConfig("murmuration.consensus.replica-dispatcher"));
     }
 
@@ -83,13 +84,7 @@ public final class LocalTree implements Extension {
             whyNone = stopped.why();
         } else if (event instanceof CoordinationEvent.Joined) {
             whyNone = "";
-            whyNotStarted = "";
         }
-    }
-
-    /** Notes why the node has not started, on any thread. */
-    public void notStarted(String why) {
-        whyNotStarted = why;
     }
 
     /** Makes the node keep a replica from now on, also a transient one. On any thread. */
@@ -133,9 +128,10 @@ public final class LocalTree implements Extension {
     /** Returns why the replica may miss changes; empty if it follows the log. */
     public String whyStopped() {
         if (replica != null) {
-            return replica.whyBehind();
+            String cutOff = replica.whyBehind();
+            return cutOff.isEmpty() ? node.whyBehind() : cutOff;
         }
-        String why = whyNone.isEmpty() ? whyNotStarted : whyNone;
+        String why = whyNone.isEmpty() ? node.whyNotReached() : whyNone;
         return why.isEmpty() ? "it has no replica of the store yet" : why;
     }
 

@@ -121,6 +121,7 @@ final class NodeNews {
         log.add(event);
         recovery.published(event);
         LocalTree.get(system).told(event);
+        ServingNode.get(system).told(event);
         listeners.tell(event);
     }
 }

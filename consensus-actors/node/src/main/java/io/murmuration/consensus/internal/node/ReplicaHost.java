@@ -546,6 +546,8 @@ final class ReplicaHost {
             onReplicaStopped(each.name, full.why());
         } else if (event instanceof GroupEvent.DiskFreed) {
             onDiskFreed(each);
+        } else if (event instanceof GroupEvent.Lag lag && isStore) {
+            ServingNode.get(context.getSystem()).lags(lag.isBehind());
         } else if (event instanceof GroupEvent.HeapTooSmall small) {
             onHeapTooSmall(each, small);
         } else if (event instanceof GroupEvent.Outdated outdated) {
@@ -609,6 +611,7 @@ final class ReplicaHost {
     private void onActorStopped(@Nullable HostedReplica gone) {
         if (gone != null && gone.replicated == null) {
             tree().gone();
+            ServingNode.get(context.getSystem()).lags(false);
         }
         if (gone != null && gone.autopilot != null) {
             context.stop(gone.autopilot);

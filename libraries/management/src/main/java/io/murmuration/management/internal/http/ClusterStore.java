@@ -28,6 +28,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.rights.Area;
@@ -224,6 +225,15 @@ public class ClusterStore {
     /** Returns the catalogue of services. */
     public Services services() {
         return Services.get(system);
+    }
+
+    /** Waits until the catalogue has the registrations of this node, or refuses the look-up. */
+    void requireRegistrations() throws InterruptedException {
+        String why = ServingNode.get(system).awaitRestored(DEADLINE);
+        if (!why.isEmpty()) {
+            throw CoordinationException.refused(
+                    Reason.UNAVAILABLE, "this node does not answer, retry or ask another: " + why);
+        }
     }
 
     /** Returns the group as the replica at {@code endpoint} sees it; empty for any replica. */

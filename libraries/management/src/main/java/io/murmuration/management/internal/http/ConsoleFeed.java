@@ -79,6 +79,9 @@ final class ConsoleFeed {
 
     private List<StuckWork.Trouble> troubles(ClusterStore store) throws InterruptedException {
         List<StuckWork.Trouble> all = new ArrayList<>();
+        node.notAnswering()
+                .ifPresent(why -> all.add(
+                        new StuckWork.Trouble("This node sends clients to other nodes.", "The reason: " + why)));
         node.zookeeper()
                 .filter(port -> !port.serves())
                 .ifPresent(port -> all.add(new StuckWork.Trouble(

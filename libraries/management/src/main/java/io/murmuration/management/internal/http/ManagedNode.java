@@ -86,6 +86,11 @@ public interface ManagedNode {
         return false;
     }
 
+    /** Returns why the ports and DNS of this node do not answer; empty if they may. */
+    default Optional<String> notAnswering() {
+        return Optional.empty();
+    }
+
     /** Returns why a port for clients has not served yet; empty if all have. */
     default Optional<String> startingPort() {
         return Optional.empty();

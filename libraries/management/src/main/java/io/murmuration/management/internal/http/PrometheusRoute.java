@@ -62,6 +62,7 @@ final class PrometheusRoute implements Pages.Reader {
         List<KeyRange> ranges = ranges(query);
         Set<String> tags = new TreeSet<>(query.texts("tag"));
         query.refuseOthers();
+        store.requireRegistrations();
         Pages pages = Pages.of(store, ranges.get(0));
         MembershipView view = store.services().members().view();
         Listing.Content content = json -> {

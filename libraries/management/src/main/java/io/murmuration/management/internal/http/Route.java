@@ -65,6 +65,6 @@ record Route(String path, Kind kind, Rights rights, Handler handler) {
     @FunctionalInterface
     non-sealed interface EventsOfStore extends Handler {
 
-        EventsOfNode prepare(ClusterStore store, Request request);
+        EventsOfNode prepare(ClusterStore store, Request request) throws InterruptedException;
     }
 }

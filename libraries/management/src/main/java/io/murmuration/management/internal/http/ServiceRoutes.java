@@ -35,6 +35,7 @@ final class ServiceRoutes {
         Optional<String> name = query.text("name");
         boolean health = query.flag("health");
         query.refuseOthers();
+        store.requireRegistrations();
         if (name.isEmpty() && health) {
             Pages all = Pages.of(store, KeyRange.prefix(InstanceCodec.prefix("")));
             return new Listing(all, json -> write(tally(all, store.services()), json));

@@ -36,9 +36,10 @@ final class WatchRoutes {
                 watched, wanted.name(), (range, share) -> store.read(watched, range, share), store.share(), events);
     }
 
-    Route.EventsOfNode services(ClusterStore watched, Parameters query) {
+    Route.EventsOfNode services(ClusterStore watched, Parameters query) throws InterruptedException {
         String name = ServiceDefinition.checkedName(query.required("name"));
         query.refuseOthers();
+        watched.requireRegistrations();
         Services services = watched.services();
         return events -> feeds.watch(services, name, events::served);
     }

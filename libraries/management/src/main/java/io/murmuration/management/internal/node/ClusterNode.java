@@ -153,6 +153,11 @@ final class ClusterNode implements ManagedNode {
     }
 
     @Override
+    public Optional<String> notAnswering() {
+        return Optional.of(metrics.serving().whyNotAnswering()).filter(why -> !why.isEmpty());
+    }
+
+    @Override
     public Optional<String> startingPort() {
         return metrics.startingPort();
     }
@@ -187,6 +192,10 @@ final class ClusterNode implements ManagedNode {
             return Optional.of(notReady);
         } else if (!unreachable.isEmpty()) {
             return Optional.of(unreachable);
+        }
+        String behind = metrics.serving().whyBehind();
+        if (!behind.isEmpty()) {
+            return Optional.of("the node sends clients to other nodes: " + behind);
         }
         return view().isolated()
                 ? Optional.of("the node is isolated: it receives nothing from other nodes")

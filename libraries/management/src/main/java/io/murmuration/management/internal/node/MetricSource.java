@@ -6,6 +6,7 @@ import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.management.internal.http.Metric;
 import io.murmuration.membership.Membership;
@@ -60,6 +61,10 @@ public final class MetricSource {
         return StartingPorts.get(system).notServing();
     }
 
+    ServingNode serving() {
+        return ServingNode.get(system);
+    }
+
     long heapBytes() {
         return HeapShares.of(system.settings().config()).bytes();
     }
@@ -99,6 +104,10 @@ public final class MetricSource {
             metrics.addAll(GossipMetrics.of(membership));
             metrics.add(NodeMetrics.of(Recording.of(system)));
             coordination.ifPresent(known -> {
+                metrics.add(Metric.gauge(
+                        "murmuration_answering",
+                        "1 while the node has restored what it holds and keeps up with the majority, else 0",
+                        serving().whyNotAnswering().isEmpty() ? 1 : 0));
                 metrics.addAll(NodeMetrics.of(known.locks().stats()));
                 metrics.add(NodeMetrics.ofBackups(known.settings()));
                 metrics.addAll(NodeMetrics.ofRateLimits(known.rateLimitStats()));

@@ -1,9 +1,11 @@
 package io.murmuration.services.internal.dns;
 
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.security.internal.Daemons;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.internal.CatalogCopy;
 import io.murmuration.services.internal.FailoverCopy;
+import io.murmuration.services.internal.Members;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Answers from a copy of the catalogue. Thread-safe. */
-final class CatalogSource implements DnsAnswers.Source {
+public final class CatalogSource implements DnsAnswers.Source {
 
     /** How long a service of this node may take until its first instance is in rotation. */
     static final long STARTING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -27,6 +29,8 @@ final class CatalogSource implements DnsAnswers.Source {
     private static final int LOOKUP_SECONDS = 2;
 
     private final FailoverCopy copy;
+    private final ServingNode node;
+    private final Members members;
     private final LongSupplier clock;
     private final HostAddresses hosts;
 
@@ -39,8 +43,14 @@ final class CatalogSource implements DnsAnswers.Source {
     private volatile long completeNanos;
     private volatile boolean complete;
 
-    CatalogSource(FailoverCopy copy, Set<String> own, LongSupplier clock) {
+    /**
+     * @param copy of all services; the caller starts and closes it
+     * @param own services of which this node registers an instance at its start
+     */
+    public CatalogSource(FailoverCopy copy, Set<String> own, ServingNode node, Members members, LongSupplier clock) {
         this.copy = copy;
+        this.node = node;
+        this.members = members;
         this.clock = clock;
         own.forEach(service -> starting.add(service.toLowerCase(Locale.ROOT)));
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
@@ -55,9 +65,14 @@ final class CatalogSource implements DnsAnswers.Source {
     }
 
     @Override
+    public boolean isBehind() {
+        return !node.whyBehind().isEmpty();
+    }
+
+    @Override
     public boolean knows(String service) {
         if (!complete) {
-            if (!copy.isComplete()) {
+            if (!copy.isComplete() || !node.whyNotRestored().isEmpty()) {
                 return false;
             }
             completeNanos = clock.getAsLong();
@@ -67,7 +82,8 @@ final class CatalogSource implements DnsAnswers.Source {
                 && (!inRotation(service).isEmpty() || clock.getAsLong() - completeNanos >= STARTING_NANOS)) {
             starting.remove(service);
         }
-        return !starting.contains(service);
+        return !starting.contains(service)
+                && !(members.awaited().contains(service) && inRotation(service).isEmpty());
     }
 
     @Override

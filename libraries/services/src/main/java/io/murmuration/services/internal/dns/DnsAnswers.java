@@ -66,6 +66,11 @@ final class DnsAnswers {
          */
         boolean knows(String service);
 
+        /** Returns whether other nodes know far more. A client is then told to ask one of them. */
+        default boolean isBehind() {
+            return false;
+        }
+
         /** Returns whether a service has instances, in rotation or not. */
         boolean has(String service);
 
@@ -217,10 +222,11 @@ final class DnsAnswers {
         Source from = site.orElse(source);
         Name plain = site.isPresent() ? withoutSite(asked) : asked;
         String service = service(plain);
-        if (!from.knows(service)) {
+        boolean isBehind = source.isBehind();
+        if (!isBehind && !from.knows(service)) {
             return CompletableFuture.completedStage(Optional.empty());
         }
-        if (!service.isEmpty() && from.isPartial()) {
+        if (isBehind || (!service.isEmpty() && from.isPartial())) {
             response.getHeader().unsetFlag(Flags.AA);
             response.getHeader().setRcode(Rcode.SERVFAIL);
             return CompletableFuture.completedStage(Optional.of(response));

@@ -1,7 +1,6 @@
 package io.murmuration.services.internal.dns;
 
 import io.murmuration.security.internal.Daemons;
-import io.murmuration.services.internal.FailoverCopy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,20 +50,12 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Starts to listen. Nobody gets an answer before the catalogue has been read: a client then
-     * asks again, or keeps what it knows. The caller closes {@code copy}.
+     * Starts to listen.
      *
-     * @param copy of all services
-     * @param own services of which this node registers an instance at its start
      * @param ttlSeconds how long others may keep an answer
      * @throws IOException if the address cannot be bound for UDP and TCP
      */
-    public static DnsServer start(FailoverCopy copy, Set<String> own, InetSocketAddress address, long ttlSeconds)
-            throws IOException {
-        return start(new CatalogSource(copy, own, System::nanoTime), address, ttlSeconds);
-    }
-
-    static DnsServer start(DnsAnswers.Source source, InetSocketAddress address, long ttlSeconds) throws IOException {
+    public static DnsServer start(CatalogSource source, InetSocketAddress address, long ttlSeconds) throws IOException {
         return start(source, address, ttlSeconds, CONNECTIONS);
     }
 

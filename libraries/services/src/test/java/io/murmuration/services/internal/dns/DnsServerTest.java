@@ -72,7 +72,7 @@ class DnsServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = DnsServer.start(source, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1);
+        server = DnsServer.start(source, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1, 128);
         add("billing", "10.0.0.1", 8080);
         add("billing", "10.0.0.1", 8081);
         add("billing", "10.0.0.2", 8080);
@@ -111,7 +111,7 @@ class DnsServerTest {
 
     @Test
     void theErrorOfATakenPortNamesTheSetting() {
-        assertThatThrownBy(() -> DnsServer.start(source, server.address(), 1))
+        assertThatThrownBy(() -> DnsServer.start(source, server.address(), 1, 128))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(String.valueOf(server.address().getPort()))
                 .hasMessageContaining("set murmuration.services.dns.bind.port to a free port");

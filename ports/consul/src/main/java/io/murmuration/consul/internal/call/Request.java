@@ -40,6 +40,11 @@ public record Request(
      */
     private static final Duration FOREIGN_WAIT = Duration.ofSeconds(5);
 
+    /** Returns the same request, which waits no longer when {@code due} is completed. */
+    public Request until(CompletableFuture<Void> due) {
+        return new Request(method, path, parameters, headers, body, client, tls, due);
+    }
+
     /** Returns a header; empty if there is none. */
     public String header(String name) {
         return Objects.requireNonNullElse(headers.apply(name), "");

@@ -171,6 +171,9 @@ public final class CatalogView implements AutoCloseable {
             if (before == null ? now == null : now != null && now.looksLike(before)) {
                 continue;
             }
+            if (before != null && now == null && members != null) {
+                members.missed(before.instance());
+            }
             if (before == null || now == null || !now.isDefinedLike(before)) {
                 subjects.add(Indexes.SERVICES);
             }

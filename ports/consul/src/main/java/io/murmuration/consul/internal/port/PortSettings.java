@@ -2,10 +2,9 @@ package io.murmuration.consul.internal.port;
 
 import com.typesafe.config.Config;
 import io.murmuration.consensus.internal.node.HeapShares;
+import io.murmuration.consensus.internal.port.PortAddress;
 import io.murmuration.consul.internal.check.Network;
-import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.SettingsReader;
-import io.murmuration.membership.member.Address;
 import io.murmuration.services.catalog.SiteKeys;
 import java.util.List;
 import java.util.SortedSet;
@@ -16,13 +15,7 @@ import java.util.SortedSet;
  * @param memoryBytes for the requests and answers that are under way
  */
 public record PortSettings(
-        boolean enabled,
-        String bindHost,
-        int bindPort,
-        String datacenter,
-        List<Network> checkNetworks,
-        int connections,
-        long memoryBytes) {
+        PortAddress address, String datacenter, List<Network> checkNetworks, int connections, long memoryBytes) {
 
     public static final String ROOT = "murmuration.consul";
 
@@ -32,19 +25,6 @@ public record PortSettings(
     public static PortSettings from(Config application) {
         SettingsReader read = new SettingsReader(ROOT, SettingsReader.block(application, ROOT));
         read.refuseUnknown(KEYS);
-        String host =
-                read.parsed("bind.host", "a name or an IP address without a port", text -> new Address(text, 1).host());
-        int port = read.wholeNumber("bind.port");
-        if (port < 0 || port > 65_535) {
-            throw read.bad("bind.port", "from 0 to 65535");
-        } else if (!read.onOff("insecure")
-                && !Address.isLoopback(host)
-                && SecuritySettings.from(application).keys() == null) {
-            throw read.bad(
-                    "bind.host",
-                    "loopback, or other machines could change services and keys: give the cluster keys, "
-                            + "or set insecure = on if the network is trusted");
-        }
         int connections = read.wholeNumber("max-connections");
         if (connections < 1) {
             throw read.bad("max-connections", "at least 1");
@@ -52,9 +32,7 @@ public record PortSettings(
         String datacenter = read.parsed(
                 "datacenter", "the name of a site: 1 to 63 small letters, digits and hyphens", SiteKeys::checkedName);
         return new PortSettings(
-                read.onOff("enabled"),
-                host,
-                port,
+                PortAddress.from(application, ROOT, "services and keys"),
                 datacenter,
                 networks(read),
                 connections,

@@ -6,7 +6,7 @@ import io.murmuration.consul.internal.session.NodeSessions;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.consensus.internal.node.StartingPorts;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consul.internal.agent.Agent;
 import io.murmuration.consul.internal.agent.Maintenances;
 import io.murmuration.consul.internal.agent.Sweep;
@@ -40,15 +40,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Answers the requests of a port. It starts a node that nothing else has started: at the first
- * request, or else after a pause, in which an application may set its parts up and start the node
- * itself. For the port's thread.
- */
+/** Answers the requests of a port. For the port's thread. */
 final class Server {
 
     private static final Logger LOG = LoggerFactory.getLogger(Port.class);
-    private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration SWEEP = Duration.ofHours(1);
 
@@ -59,6 +54,7 @@ final class Server {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
     private final ActorSystem<?> system;
+    private final ServingNode node;
     private final PortThread thread;
     private final Members members;
     private final CatalogView view;
@@ -72,6 +68,7 @@ final class Server {
     private final KvRoutes kvRoutes;
     private final NodeSessions sessions;
     private final Routes routes;
+    private final LookUps lookUps;
     private final boolean isTransient;
     private IntSupplier connections = () -> 0;
 
@@ -90,6 +87,7 @@ final class Server {
         this.thread = thread;
         this.prober = prober;
         this.system = system;
+        node = ServingNode.get(system);
         Coordination coordination = Coordination.get(system);
         Services services = Services.get(system);
         Kv kv = coordination.kv();
@@ -118,13 +116,13 @@ final class Server {
                 new CatalogRoutes(datacenters),
                 new AgentRoutes(agent, maintenances, view, members, this::restored),
                 kvRoutes).with(new SessionRoutes(coordination, thread, sessions, kvRoutes, datacenters));
+        lookUps = new LookUps(node, thread, view, members, routes::answer);
     }
 
     /** @param open returns how many connections the port has */
     void start(IntSupplier open) {
         connections = open;
         tick();
-        thread.after(PAUSE, this::begin);
         members.whenJoined(() -> thread.execute(() -> {
             begin();
             sessions.start();
@@ -136,6 +134,7 @@ final class Server {
     private void begin() {
         if (!hasBegun && !isClosed) {
             hasBegun = true;
+            node.start();
             view.start(() -> {
                 maintenances.viewChanged();
                 sessions.look();
@@ -157,6 +156,7 @@ final class Server {
                     if (failure == null) {
                         waitsFor = "";
                         List.copyOf(early).forEach(Runnable::run);
+                        lookUps.restored(agent);
                         maintenances.viewChanged();
                         sessions.restored();
                         thread.after(FIRST_SWEEP, this::sweep);
@@ -197,7 +197,7 @@ final class Server {
     CompletionStage<Answer> answer(Request request) {
         begin();
         requests++;
-        return PortThread.done().thenCompose(now -> routes.answer(request)).exceptionally(failure -> {
+        return PortThread.done().thenCompose(now -> lookUps.answer(request)).exceptionally(failure -> {
             Answer answer = Answer.failed(failure);
             failed += answer.status() == 500 ? 1 : 0;
             return answer;
@@ -206,8 +206,9 @@ final class Server {
 
     private void tick() {
         if (!isClosed) {
-            String notServing = waitsFor.isEmpty() ? status.whyNoContact() : waitsFor;
-            StartingPorts.get(system).report("Consul", notServing);
+            String why = waitsFor.isEmpty() ? node.whyNotAnswering() : waitsFor;
+            String notServing = why.isEmpty() ? status.whyNoContact() : why;
+            node.report("Consul", notServing);
             new ConsulFigures(
                             notServing,
                             connections.getAsInt(),

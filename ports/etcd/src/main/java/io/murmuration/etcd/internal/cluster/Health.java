@@ -3,6 +3,7 @@ package io.murmuration.etcd.internal.cluster;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.EtcdException;
 import io.murmuration.etcd.internal.call.Headers;
@@ -24,10 +25,14 @@ public final class Health {
     private static final String VERSIONS = "{\"etcdserver\":\"" + MaintenanceService.VERSION + "\",\"etcdcluster\":\""
             + MaintenanceService.CLUSTER_VERSION + "\"}";
 
+    private static final String TEXT = "text/plain; charset=utf-8";
+
     private final Kv kv;
     private final OwnNode node;
+    private final ServingNode serving;
 
-    public Health(Coordination coordination, OwnNode node) {
+    public Health(Coordination coordination, OwnNode node, ServingNode serving) {
+        this.serving = serving;
         kv = coordination.kv().within(PATIENCE);
         this.node = node;
     }
@@ -45,16 +50,16 @@ public final class Health {
         methods.page("/version", query -> CompletableFuture.completedFuture(Methods.Page.json(200, VERSIONS)));
         methods.page("/health", this::health);
         methods.page("/livez", query -> probe("serializable_read", Headers.NEAREST, query));
-        methods.page("/readyz", query -> probe("linearizable_read", ReadMode.LINEARIZABLE, query));
+        methods.page("/readyz", this::ready);
     }
 
     /** As in etcd, a node serves also without a leader: it still answers serializable reads. */
-    private static HealthCheckResponse statusOf(HealthCheckRequest request) {
+    private HealthCheckResponse statusOf(HealthCheckRequest request) {
+        HealthCheckResponse.ServingStatus own = serving.whyBehind().isEmpty()
+                ? HealthCheckResponse.ServingStatus.SERVING
+                : HealthCheckResponse.ServingStatus.NOT_SERVING;
         return HealthCheckResponse.newBuilder()
-                .setStatus(
-                        request.getService().isEmpty()
-                                ? HealthCheckResponse.ServingStatus.SERVING
-                                : HealthCheckResponse.ServingStatus.SERVICE_UNKNOWN)
+                .setStatus(request.getService().isEmpty() ? own : HealthCheckResponse.ServingStatus.SERVICE_UNKNOWN)
                 .build();
     }
 
@@ -70,23 +75,32 @@ public final class Health {
                                     store -> view.isFull(store) && !excludes(query, "NOSPACE") ? "ALARM NOSPACE" : "");
                 })
                 .exceptionally(failure -> "RAFT NO LEADER")
+                // Probes that restart a node use the serializable check.
+                .thenApply(reason -> reason.isEmpty() && !serializable ? serving.whyBehind() : reason)
                 .thenApply(reason -> reason.isEmpty()
                         ? Methods.Page.json(200, "{\"health\":\"true\"}")
                         : Methods.Page.json(503, "{\"health\":\"false\",\"reason\":\"" + reason + "\"}"));
     }
 
+    private CompletionStage<Methods.Page> ready(Map<String, String> query) {
+        String why = serving.whyBehind();
+        return why.isEmpty()
+                ? probe("linearizable_read", ReadMode.LINEARIZABLE, query)
+                : CompletableFuture.completedFuture(
+                        new Methods.Page(503, TEXT, "[-]serializable_read failed: " + why + "\n"));
+    }
+
     private CompletionStage<Methods.Page> probe(String name, ReadMode mode, Map<String, String> query) {
-        String type = "text/plain; charset=utf-8";
         if (excludes(query, name)) {
-            return CompletableFuture.completedFuture(new Methods.Page(200, type, "ok\n"));
+            return CompletableFuture.completedFuture(new Methods.Page(200, TEXT, "ok\n"));
         }
         return kv.status(mode)
                 .handle((store, failure) -> failure == null
                         ? new Methods.Page(
-                                200, type, query.containsKey("verbose") ? "[+]" + name + " ok\nok\n" : "ok\n")
+                                200, TEXT, query.containsKey("verbose") ? "[+]" + name + " ok\nok\n" : "ok\n")
                         : new Methods.Page(
                                 503,
-                                type,
+                                TEXT,
                                 "[-]" + name + " failed: "
                                         + EtcdException.of(failure).getMessage() + "\n"));
     }

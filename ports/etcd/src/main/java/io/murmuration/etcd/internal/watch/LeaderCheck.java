@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +30,6 @@ public final class LeaderCheck {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration SEEK_PAUSE = Duration.ofMillis(100);
-
     /** Three of etcd's election timeouts. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -40,8 +37,6 @@ public final class LeaderCheck {
 
     private final Kv own;
     private final Headers headers;
-    private final CompletableFuture<Void> reached = new CompletableFuture<>();
-    private final AtomicBoolean seeks = new AtomicBoolean();
     private final Set<EtcdCall> calls = new LinkedHashSet<>();
     private boolean asking;
     private volatile boolean lost;
@@ -49,25 +44,6 @@ public final class LeaderCheck {
     public LeaderCheck(Kv own, Headers headers) {
         this.own = own;
         this.headers = headers;
-    }
-
-    /** Completes when a leader has answered this node for the first time. Asks until then. */
-    public CompletionStage<Void> reached() {
-        if (seeks.compareAndSet(false, true)) {
-            seek();
-        }
-        return reached;
-    }
-
-    private void seek() {
-        own.within(INTERVAL).find(NO_KEY, ReadMode.LEASE).whenComplete((reading, failure) -> {
-            if (failure == null) {
-                headers.reachedLeader(reading.revision());
-                reached.complete(null);
-            } else {
-                own.timing().again(SEEK_PAUSE, this::seek);
-            }
-        });
     }
 
     /** Returns a gatekeeper that looks after the calls whose metadata asks for that. */

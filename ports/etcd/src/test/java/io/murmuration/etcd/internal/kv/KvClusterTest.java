@@ -11,6 +11,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.etcd.internal.MemoryPort;
+import io.murmuration.etcd.internal.call.Code;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
@@ -20,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +56,36 @@ class KvClusterTest {
         cluster.time().advance(Duration.ofSeconds(20));
 
         assertThat(at(leader).put("key: 'a'").getHeader().getRevision()).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeThatFallsBehindRefusesSerializableReadsAndEndsWatches() {
+        Node slow = cluster.follower();
+        KvClient etcd = at(slow);
+        etcd.put("key: 'a'");
+        MemoryPort port = etcd.port();
+        String watch = "etcdserverpb.Watch/Watch";
+        MemoryPort.Client<?> stream = port.open(watch, Map.of());
+        stream.request(port.parse(watch, "create_request { key: 'b' }")).await(0);
+        cluster.faults().starve(slow);
+        at(cluster.leader()).put("key: 'b'");
+        cluster.time().advance(Duration.ofSeconds(9));
+        assertThat(stream.ended).isNotDone();
+        cluster.time().advance(Duration.ofSeconds(2));
+
+        assertThat(cluster.await(stream.ended).code()).isEqualTo(Code.UNAVAILABLE);
+        assertThat(cluster.await(port.open(watch, Map.of()).ended)).hasMessageContaining("behind the majority");
+        assertThat(KvClient.error(() -> etcd.range(ALL + "serializable: true"))).startsWith("UNAVAILABLE");
+        assertThat(KvClient.error(() -> etcd.txn("success { request_range { key: 'a' serializable: true } }")))
+                .startsWith("UNAVAILABLE");
+        assertThat(keys(etcd.range(ALL))).containsExactly("a", "b");
+        assertThat(List.of("/health", "/readyz", "/livez"))
+                .map(path -> port.page(path).status())
+                .containsExactly(503, 503, 200);
+
+        cluster.faults().heal();
+        cluster.time().advance(Duration.ofSeconds(2));
+        assertThat(keys(etcd.range(ALL + "serializable: true"))).containsExactly("a", "b");
     }
 
     @Test

@@ -41,8 +41,9 @@ final class WatchRig {
         kv = coordination.kv();
         port = new MemoryPort(cluster, node);
         gatekeeper = (call, request) -> CompletableFuture.completedFuture(coordination);
-        LeaderCheck leader = new LeaderCheck(kv, new Headers(node.coordination()));
-        cluster.await(leader.reached());
+        Headers headers = new Headers(coordination);
+        headers.reachedLeader(cluster.await(kv.status()).revision());
+        LeaderCheck leader = new LeaderCheck(kv, headers);
         service = new WatchService(
                 coordination,
                 new Headers(coordination),

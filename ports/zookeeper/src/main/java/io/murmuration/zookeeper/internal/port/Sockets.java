@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.PortFigures;
-import io.murmuration.consensus.internal.node.StartingPorts;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.transport.ByteStream;
 import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.consensus.transport.Listener;
@@ -47,8 +47,7 @@ public final class Sockets {
     final ByteBuffer scratch = ByteBuffer.allocateDirect(64 << 10);
 
     private final LocalTree replica;
-    private final StartingPorts starting;
-    private final NodeStart node;
+    private final ServingNode node;
     private final ServerSocketChannel channel;
     private final InetSocketAddress address;
     private final @Nullable LiveKeys keys;
@@ -66,9 +65,8 @@ public final class Sockets {
         this.channel = channel;
         address = (InetSocketAddress) channel.getLocalAddress();
         keys = SecuritySettings.from(system.settings().config()).keys();
-        replica = LocalTree.get(system);
-        starting = StartingPorts.get(system);
-        node = new NodeStart(coordination.kv(), replica);
+        node = ServingNode.get(system);
+        replica = node.tree();
         admission = new Admission(keys, insecure, replica);
         StoreCalls effects = new StoreCalls(coordination.kv().client(), replica.thread(), this::wake);
         server = new Server(effects, replica, settings, address.getPort(), new SecureRandom());
@@ -117,7 +115,7 @@ public final class Sockets {
         } catch (IOException e) {
             LOG.error("ZooKeeper port takes no connections: address={}", address, e);
             replica.report(PortFigures.notOpen("the port takes no connections: " + e.getMessage()));
-            starting.report("ZooKeeper", "it takes no connections: " + e.getMessage());
+            node.report("ZooKeeper", "it takes no connections: " + e.getMessage());
             return;
         }
         replica.listen(server, this::failed);
@@ -125,7 +123,7 @@ public final class Sockets {
     }
 
     private void accepted(SocketChannel client) {
-        node.needed();
+        node.start();
         try {
             client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             new SocketLink(this, client, streamOf(client)).start();
@@ -150,8 +148,7 @@ public final class Sockets {
             EventLoop.current().schedule(Server.TICK.toNanos(), this::tick);
             admission.checkAgain();
             server.tick();
-            node.tick();
-            starting.report("ZooKeeper", replica.whyNotReady());
+            node.report("ZooKeeper", replica.whyNotReady());
             replica.report(server.figures().forNode());
         }
     }

@@ -147,6 +147,25 @@ class ThreeServersTest {
     }
 
     @Test
+    void aNodeThatFallsBehindSendsItsClientsAwayUntilItHasCaughtUp() {
+        TestPort slow = followers.get(0);
+        cluster.faults().starve(slow.node);
+        followers.get(1).connect().create("/master", TestClient.PERSISTENT);
+        int seconds = 0;
+        for (; seconds < 20 && !ann.isClosed; seconds++) {
+            ann.send(Types.PING, out -> {});
+            cluster.time().advance(Duration.ofSeconds(1));
+        }
+
+        assertThat(seconds).isBetween(10, 12);
+        assertThat(slow.server.figures().notServing()).contains("behind the majority");
+        assertThat(new TestClient(slow).connect(0, null, 0)).isZero();
+        assertThat(ann.moveTo(followers.get(1)).stat("/master")).isNotNull();
+        cluster.faults().heal();
+        assertThat(slow.connect().stat("/master")).isNotNull();
+    }
+
+    @Test
     void aRestartedNodeServesOnlyWhenItHasCaughtUp() {
         Node late = followers.get(1).node;
         cluster.faults().crash(late);

@@ -1,0 +1,5 @@
+/** What the ports for clients of etcd, ZooKeeper and Consul share: their address, start and stop. */
+@NullMarked
+package io.murmuration.consensus.internal.port;
+
+import org.jspecify.annotations.NullMarked;
