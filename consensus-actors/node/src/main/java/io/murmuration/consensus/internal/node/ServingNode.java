@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node as its ports and its DNS server see it. They ask it whether it may answer now: not before
- * it has restored what it holds, and not while a working majority is far ahead of it. A node without
- * a majority may answer, since no other node knows more. Thread-safe; a question costs a volatile
+ * The node as its ports and its DNS server see it. They ask it whether it may answer now: not
+ * before it has restored what it holds, and not while a working majority is far ahead of it. A node
+ * without a majority may answer with what it last knew. Thread-safe; a question costs a volatile
  * read.
  */
 public final class ServingNode implements Extension {
@@ -146,7 +146,7 @@ public final class ServingNode implements Extension {
         notifyAll();
     }
 
-    /** Blocks until the registrations are back, or for this time. Returns {@link #whyNotRestored}. */
+    /** Waits at most so long for the registrations, and returns {@link #whyNotRestored}. */
     public synchronized String awaitRestored(Duration most) throws InterruptedException {
         long end = System.nanoTime() + most.toNanos();
         for (long left = most.toNanos(); left > 0 && !restoring.isEmpty(); left = end - System.nanoTime()) {
@@ -170,7 +170,7 @@ public final class ServingNode implements Extension {
         StartingPorts.get(system).report(product, why);
     }
 
-    /** Notes that a port listens. The node then starts after a pause, as others may need its vote. */
+    /** Notes that a port listens. The node starts after a pause, as others may need its vote. */
     public void listens() {
         hasPort = true;
         decide();

@@ -1,4 +1,4 @@
-/** What the ports for clients of etcd, ZooKeeper and Consul share: their address, start and stop. */
+/** What the ports for clients of etcd, ZooKeeper and Consul share: address, start and stop. */
 @NullMarked
 package io.murmuration.consensus.internal.port;
 
