@@ -44,6 +44,7 @@ import io.murmuration.consensus.internal.node.LocalEnvironment;
 import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.internal.node.QuietLog;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess;
 import io.murmuration.consensus.internal.topic.NodeTopics;
 import io.murmuration.consensus.internal.worker.WorkerNames;
@@ -52,7 +53,6 @@ import io.murmuration.consensus.job.JobCycle;
 import io.murmuration.consensus.transport.EventLoop;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.membership.Membership;
-import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.ShutdownTask;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
@@ -460,25 +460,9 @@ public final class Coordination implements Extension {
     /** Joins the membership if the settings say how to, and does nothing otherwise. */
     private CompletionStage<?> joinMembership() {
         reminder.starting();
-        return knowsHowToJoin() ? Membership.get(system).join() : CompletableFuture.completedStage(null);
-    }
-
-    private boolean knowsHowToJoin() {
-        com.typesafe.config.Config written = system.settings().config().getConfig("murmuration.membership");
-        boolean known = Membership.get(system).settings().discovery().looksForOthers()
-                || !List.of().equals(written.getValue("seeds").unwrapped())
-                || !SettingsReader.of(written).is("discovery.method", "config")
-                || settings.founders().expect() == 1;
-        return known && settings.contacts().addresses().isEmpty();
-    }
-
-    /** Notes that a port is going to start this node, so that nobody is told to. */
-    @InternalApi
-    public void startsByItself() {
-        if (knowsHowToJoin()) {
-            Membership.get(system).joinsByItself();
-        }
-        reminder.starting();
+        return ServingNode.knowsHowToJoin(system, settings)
+                ? Membership.get(system).join()
+                : CompletableFuture.completedStage(null);
     }
 
     private static IllegalStateException notAMember(Throwable failure) {

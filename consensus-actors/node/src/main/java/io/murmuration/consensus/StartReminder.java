@@ -1,6 +1,7 @@
 package io.murmuration.consensus;
 
 import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,7 +41,7 @@ final class StartReminder {
     }
 
     private void remind(String user) {
-        if (!starting) {
+        if (!starting && !ServingNode.get(system).hasPort()) {
             LOG.warn("consensus has not started on this node: waiting={} advice=call Coordination.start()", user);
         }
     }

@@ -3,14 +3,18 @@ package io.murmuration.consensus.internal.node;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.membership.Membership;
+import io.murmuration.membership.SettingsReader;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -174,12 +178,29 @@ public final class ServingNode implements Extension {
     public void listens() {
         hasPort = true;
         decide();
-        Coordination.get(system).startsByItself();
+        if (knowsHowToJoin(system, Coordination.get(system).settings())) {
+            Membership.get(system).joinsByItself();
+        }
         if (hasJoined) {
             start();
         } else {
             Timing.of(system).after(PAUSE, this::start);
         }
+    }
+
+    /** Returns whether a port is going to start the node. */
+    public boolean hasPort() {
+        return hasPort;
+    }
+
+    /** Returns whether the start of a node includes a join, as its settings say how to. */
+    public static boolean knowsHowToJoin(ActorSystem<?> system, CoordinationSettings settings) {
+        Config written = system.settings().config().getConfig("murmuration.membership");
+        boolean known = Membership.get(system).settings().discovery().looksForOthers()
+                || !List.of().equals(written.getValue("seeds").unwrapped())
+                || !SettingsReader.of(written).is("discovery.method", "config")
+                || settings.founders().expect() == 1;
+        return known && settings.contacts().addresses().isEmpty();
     }
 
     /** Notes what the node tells its listeners. */

@@ -11,7 +11,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
-import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.internal.node.StartingPorts;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSubscription;
@@ -56,8 +56,10 @@ class PortLifeTest {
             TestProbe<MembershipUpdate> updates = kit.createTestProbe();
             Membership.get(kit.system()).subscriptions().tell(MembershipSubscription.Subscribe.create(updates.ref()));
             updates.receiveMessage(Duration.ofSeconds(60));
-            Coordination.get(kit.system()).startsByItself();
-            ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(6));
+            ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(3));
+            ServingNode.get(kit.system()).listens();
+            // The reminder is due, and the port's own start is not.
+            ManualTime.get(kit.system()).timePasses(Duration.ofSeconds(3));
 
             assertThat(lines.list).isEmpty();
         } finally {
