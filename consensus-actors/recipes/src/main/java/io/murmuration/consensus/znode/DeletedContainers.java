@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the containers that the store has deleted in the last ten seconds. Curator looks which
  * parents exist, creates the others as containers, and gives up if one has gone in between.
- * ZooKeeper deletes so seldom that this hardly happens. Here such a parent comes back instead.
+ * That happens often if containers go after half a second, so such a parent comes back instead.
+ *
+ * <p>Only a tree below feature level 16 adds any. Older replicas and older logs need that.
  */
 final class DeletedContainers {
 

@@ -35,7 +35,11 @@ public sealed interface ImportStep {
 
         /** Returns what the quota of the store counts for it, which is more than a command has. */
         public long sizeBytes() {
+            long ofPath = ZnodePaths.isLong(path)
+                    ? Growth.ofKey(ZnodeKeys.path(path).size(), Bytes.of(path).size(), false)
+                    : 0;
             return 2 * Growth.OVERHEAD_BYTES
+                    + ofPath
                     + ZnodeKeys.node(path).size()
                     + ZnodeKeys.data(path).size()
                     + znode.encode().size()

@@ -25,6 +25,10 @@ public final class ZnodeCodec {
     private static final int WRITE = 2;
     private static final int IMPORT = 3;
     private static final int WRITE_WITHOUT_ROOM = 4;
+    private static final int ALLOW = 5;
+
+    /** Stands for the length of a long path, which follows as a value. */
+    private static final int LONG_PATH = 0xffff;
 
     /** Where the kind of a request stands: behind number, version, session and connection. */
     private static final int KIND_AT = 2 + 2 * Long.BYTES;
@@ -54,6 +58,8 @@ public final class ZnodeCodec {
             out.i8(request.session()).i8(request.connection());
             if (request instanceof ZnodeRequest.Attach attach) {
                 out.u1(ATTACH).flag(attach.isNew()).bytes(attach.passwordHash());
+            } else if (request instanceof ZnodeRequest.Allow allow) {
+                out.u1(ALLOW).i4(allow.timeoutMillis());
             } else if (request instanceof ZnodeRequest.Import each) {
                 write(each.step(), out.u1(IMPORT));
             } else if (request instanceof ZnodeRequest.Write write) {
@@ -86,19 +92,19 @@ public final class ZnodeCodec {
 
     private static void write(ZnodeOp op, Output out) {
         if (op instanceof ZnodeOp.Create create) {
-            write(create.data(), out.u1(CREATE).key(Bytes.of(create.path())));
+            write(create.data(), write(create.path(), out.u1(CREATE)));
             create.acl().write(out);
             out.u1(KINDS.indexOf(create.kind())).flag(create.isSequential());
         } else if (op instanceof ZnodeOp.Delete delete) {
-            out.u1(DELETE).key(Bytes.of(delete.path())).i4(delete.version());
+            write(delete.path(), out.u1(DELETE)).i4(delete.version());
         } else if (op instanceof ZnodeOp.SetData set) {
-            write(set.data(), out.u1(SET_DATA).key(Bytes.of(set.path())));
+            write(set.data(), write(set.path(), out.u1(SET_DATA)));
             out.i4(set.version());
         } else if (op instanceof ZnodeOp.SetAcl set) {
-            set.acl().write(out.u1(SET_ACL).key(Bytes.of(set.path())));
+            set.acl().write(write(set.path(), out.u1(SET_ACL)));
             out.i4(set.version());
         } else if (op instanceof ZnodeOp.Check check) {
-            out.u1(CHECK).key(Bytes.of(check.path())).i4(check.version());
+            write(check.path(), out.u1(CHECK)).i4(check.version());
         } else if (op instanceof ZnodeOp.Invalid invalid) {
             out.u1(INVALID).i4(invalid.error().code());
         }
@@ -119,11 +125,15 @@ public final class ZnodeCodec {
 
     private static void write(ImportStep.Copy copy, Output out) {
         Znode znode = copy.znode();
-        write(copy.data(), out.key(Bytes.of(copy.path())));
+        write(copy.data(), write(copy.path(), out));
         out.i8(znode.czxid()).i8(znode.ctime());
         out.i8(znode.data().mzxid()).i8(znode.data().mtime()).i4(znode.data().version());
         out.i8(znode.children().pzxid()).i4(znode.children().created());
         znode.acl().write(out.i4(znode.aversion()));
+    }
+
+    private static Output write(String path, Output out) {
+        return ZnodePaths.isLong(path) ? out.u2(LONG_PATH).value(Bytes.of(path)) : out.key(Bytes.of(path));
     }
 
     private static void write(@Nullable Bytes data, Output out) {
@@ -162,6 +172,7 @@ public final class ZnodeCodec {
                         connection,
                         in.list(in.count(MAX_IDENTITIES, "identities"), Identity::read),
                         ops(in, kind == WRITE));
+            case ALLOW -> new ZnodeRequest.Allow(in.count(Integer.MAX_VALUE, "milliseconds"));
             case IMPORT -> {
                 Input.check(connection != 0, "an import has the number 0");
                 yield new ZnodeRequest.Import(connection, step(in));
@@ -227,8 +238,11 @@ public final class ZnodeCodec {
     }
 
     private static String path(Input in) {
-        String path = in.key().utf8();
+        int length = in.u2();
+        boolean isLong = length == LONG_PATH;
+        String path = (isLong ? in.value() : in.bytes(length)).utf8();
         Input.check(!ZnodePaths.isTooLong(path), "a path is too long");
+        Input.check(ZnodePaths.isLong(path) == isLong, "a path has the wrong form for its length");
         return path;
     }
 

@@ -37,7 +37,15 @@ public final class ZnodeCommand implements StoreCommand {
 
     @Override
     public int level() {
-        return FeatureLevel.TREE;
+        boolean isNewer = request instanceof ZnodeRequest.Allow;
+        if (request instanceof ZnodeRequest.Write write) {
+            for (ZnodeOp op : write.ops()) {
+                isNewer |= ZnodePaths.isLong(op.path());
+            }
+        } else if (request instanceof ZnodeRequest.Import each && each.step() instanceof ImportStep.Put put) {
+            isNewer = put.znodes().stream().anyMatch(copy -> ZnodePaths.isLong(copy.path()));
+        }
+        return isNewer ? FeatureLevel.TREE_LIMITS : FeatureLevel.TREE;
     }
 
     @Override
@@ -51,7 +59,7 @@ public final class ZnodeCommand implements StoreCommand {
             return growth(each.step());
         }
         if (!(request instanceof ZnodeRequest.Write write)) {
-            boolean isNew = ((ZnodeRequest.Attach) request).isNew();
+            boolean isNew = request instanceof ZnodeRequest.Attach attach && attach.isNew();
             return isNew ? Growth.of(Growth.ofKey(NAME_BYTES, NAME_BYTES, true), Reserve.TREE_SESSIONS) : Growth.NONE;
         }
         long bytes = 0;
@@ -94,8 +102,12 @@ public final class ZnodeCommand implements StoreCommand {
     }
 
     private static long heapBytes(String path, AccessList acl, int dataLength, boolean isEphemeral) {
-        long key = NAME_BYTES + (long) Bytes.of(path).size();
-        return Growth.ofKey(key, Znode.FIXED_BYTES + acl.sizeBytes(), isEphemeral)
+        long key = NAME_BYTES + (long) Bytes.of(LongPaths.shorten(path)).size();
+        long ofPath = ZnodePaths.isLong(path)
+                ? Growth.ofKey(NAME_BYTES, Bytes.of(path).size(), false)
+                : 0;
+        return ofPath
+                + Growth.ofKey(key, Znode.FIXED_BYTES + acl.sizeBytes(), isEphemeral)
                 + Growth.ofKey(key, Math.max(0, dataLength), isEphemeral);
     }
 
@@ -121,17 +133,24 @@ public final class ZnodeCommand implements StoreCommand {
     private static long growth(ZnodeOp op, ToIntFunction<String> storedLength) {
         if (op instanceof ZnodeOp.Create create) {
             boolean isEphemeral = create.kind() == ZnodeOp.Kind.EPHEMERAL;
-            return heapBytes(create.path(), create.acl(), Znode.lengthOf(create.data()), isEphemeral);
+            return heapBytes(pathOf(create), create.acl(), Znode.lengthOf(create.data()), isEphemeral);
         } else if (op instanceof ZnodeOp.SetData set) {
             return Math.max(0, Znode.lengthOf(set.data()) - storedLength.applyAsInt(set.path()));
         }
         return 0;
     }
 
+    /** Returns the path that was sent, with digits if these make it a long one. */
+    private static String pathOf(ZnodeOp.Create create) {
+        String full = create.isSequential() ? create.path() + "0".repeat(ZnodeWrite.DIGITS) : create.path();
+        return ZnodePaths.isLong(full) ? full : create.path();
+    }
+
     /** Locks and elections go on in a full store. Their containers have no room of their own. */
     private static Reserve reserveOf(ZnodeOp op) {
         if (op instanceof ZnodeOp.Create create
                 && create.kind() != ZnodeOp.Kind.PERSISTENT
+                && !ZnodePaths.isLong(pathOf(create))
                 && Znode.lengthOf(create.data()) <= Reserve.LEASED_VALUE_BYTES
                 && Znode.FIXED_BYTES + create.acl().sizeBytes() <= Reserve.LEASED_VALUE_BYTES) {
             return create.kind() == ZnodeOp.Kind.EPHEMERAL ? Reserve.LEASED_KEYS : Reserve.WORK;
@@ -145,6 +164,8 @@ public final class ZnodeCommand implements StoreCommand {
             table.write(at, write);
         } else if (request instanceof ZnodeRequest.Import each) {
             answer.flag(table.imports().apply(each.connection(), each.step()));
+        } else if (request instanceof ZnodeRequest.Allow allow) {
+            table.allow(allow.timeoutMillis());
         } else {
             table.attach((ZnodeRequest.Attach) request);
         }

@@ -125,9 +125,12 @@ final class ZnodeDraft {
 
     /** Returns about what the quota counts, and no more than the leader has allowed for. */
     private static long sizeBytes(String path, @Nullable Znode znode) {
-        return znode == null
-                ? 0
-                : 2 * (Growth.OVERHEAD_BYTES + path.length()) + znode.acl().sizeBytes() + znode.dataLength();
+        if (znode == null) {
+            return 0;
+        }
+        long ofPath = ZnodePaths.isLong(path) ? Growth.OVERHEAD_BYTES + path.length() : 0;
+        long ofKeys = 2 * (Growth.OVERHEAD_BYTES + LongPaths.shorten(path).length());
+        return ofPath + ofKeys + znode.acl().sizeBytes() + znode.dataLength();
     }
 
     /** Returns the containers that these changes leave without children, with their fields. */
@@ -159,6 +162,11 @@ final class ZnodeDraft {
 
     private void commit(String path, Versions versions) {
         Znode now = versions.now;
+        if (now == null && ZnodePaths.isLong(path)) {
+            keys.delete(ZnodeKeys.path(path));
+        } else if (versions.stored == null && ZnodePaths.isLong(path)) {
+            keys.put(ZnodeKeys.path(path), Bytes.of(path), 0);
+        }
         if (now == null) {
             keys.delete(ZnodeKeys.node(path));
             keys.delete(ZnodeKeys.data(path));

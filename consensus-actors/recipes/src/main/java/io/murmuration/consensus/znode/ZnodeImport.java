@@ -113,8 +113,8 @@ final class ZnodeImport {
     /** Deletes some of the znodes, and returns whether more may be left. */
     private boolean clear() {
         List<Bytes> found = new ArrayList<>();
-        // The data go first, since only the other keys are counted.
-        for (KeyRange range : List.of(ZnodeKeys.ALL_DATA, ZnodeKeys.ALL_NODES)) {
+        // Data and paths go first, since only the other keys are counted.
+        for (KeyRange range : List.of(ZnodeKeys.ALL_DATA, ZnodeKeys.ALL_PATHS, ZnodeKeys.ALL_NODES)) {
             keys.scan(range, entry -> {
                 if (found.size() < DELETED_AT_ONCE && !FIXED_KEYS.contains(entry.key())) {
                     found.add(entry.key());

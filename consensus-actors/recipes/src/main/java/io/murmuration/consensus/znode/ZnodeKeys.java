@@ -2,6 +2,10 @@ package io.murmuration.consensus.znode;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.machine.KeyStore;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of the tree. A znode has two, since its data can fill a value. Both are bound to the
@@ -10,11 +14,13 @@ import io.murmuration.consensus.api.KeyRange;
  * <pre>
  *   /_zookeeper/data/app/config      the data of /app/config
  *   /_zookeeper/nodes/app//config    its other fields: see {@link Znode}
+ *   /_zookeeper/paths/ALIAS          a path that does not fit a key: see {@link LongPaths}
  *   /_zookeeper/empty/app            when the container /app is looked at
  *   /_zookeeper/deleted/app          the access list of that container, for a while after its end
  *   /_zookeeper/sessions/1a2b        the connection of a session, and the hash of its password
  *   /_zookeeper/import               the number of an import, until it has finished
  *   /_zookeeper/closed               until when a recovered tree takes no clients
+ *   /_zookeeper/longest-timeout      that a port has allowed a session, if above the default
  *   /_zookeeper/zxid-offset          by how much zxids exceed revisions, after an import
  * </pre>
  *
@@ -26,6 +32,7 @@ public final class ZnodeKeys {
     private static final String TOP = "/_zookeeper/";
     private static final String DATA = TOP + "data";
     private static final String NODES = TOP + "nodes";
+    private static final String PATHS = TOP + "paths/";
     private static final String EMPTY = TOP + "empty";
     private static final String DELETED = TOP + "deleted";
     private static final String SESSIONS = TOP + "sessions/";
@@ -37,9 +44,11 @@ public final class ZnodeKeys {
 
     static final Bytes IMPORT = Bytes.of(TOP + "import");
     static final Bytes CLOSED = Bytes.of(TOP + "closed");
+    static final Bytes LONGEST_TIMEOUT = Bytes.of(TOP + "longest-timeout");
     static final Bytes ZXID_OFFSET = Bytes.of(TOP + "zxid-offset");
     static final KeyRange ALL_DATA = KeyRange.prefix(DATA_BYTES);
     static final KeyRange ALL_NODES = KeyRange.prefix(Bytes.of(NODES));
+    static final KeyRange ALL_PATHS = KeyRange.prefix(Bytes.of(PATHS));
     static final KeyRange ALL_EMPTY = KeyRange.prefix(Bytes.of(EMPTY));
     static final KeyRange ALL_DELETED = KeyRange.prefix(Bytes.of(DELETED));
     static final KeyRange ALL_SESSIONS = KeyRange.prefix(SESSIONS_BYTES);
@@ -59,45 +68,73 @@ public final class ZnodeKeys {
     }
 
     static Bytes data(String path) {
-        return Bytes.of(DATA + path);
+        return Bytes.of(DATA + LongPaths.shorten(path));
     }
 
-    static String pathOfData(Bytes key) {
-        return key.utf8().substring(DATA.length());
+    static String pathOfData(Bytes key, KeyStore keys) {
+        return Objects.requireNonNull(expand(key.utf8().substring(DATA.length()), keys));
+    }
+
+    /** Returns the key whose value is a long path. It is bound to no session. */
+    static Bytes path(String path) {
+        return Bytes.of(PATHS + LongPaths.aliasOf(path));
+    }
+
+    /** Undoes {@link LongPaths#shorten}. Returns null for a long path whose znode has gone. */
+    static @Nullable String expand(String shortened, KeyStore keys) {
+        String alias = LongPaths.aliasIn(shortened);
+        if (alias == null) {
+            return shortened;
+        }
+        KeyValue path = keys.get(Bytes.of(PATHS + alias));
+        return path == null ? null : path.value().utf8();
+    }
+
+    /** Returns the path of a znode that exists, from a key that ends with its alias. */
+    static String longPathOf(Bytes key, KeyStore keys) {
+        return Objects.requireNonNull(expand(key.utf8(), keys));
     }
 
     static Bytes node(String path) {
         int slash = path.lastIndexOf('/');
+        if (LongPaths.needsAlias(path)) {
+            String parent = LongPaths.shorten(path.substring(0, Math.max(0, slash)));
+            return Bytes.of(NODES + parent + "//" + LongPaths.aliasOf(path));
+        }
         return Bytes.of(
                 slash < 0 || path.equals(ZnodePaths.ROOT)
                         ? NODES + (slash < 0 ? path : "")
                         : NODES + path.substring(0, slash) + "/" + path.substring(slash));
     }
 
-    /** Returns the keys with the fields of the children. A child's name follows its beginning. */
+    /** Returns the keys with the fields of the children. A name or an alias follows its start. */
     static KeyRange children(String path) {
-        return KeyRange.prefix(Bytes.of(NODES + withSlash(path) + "/"));
+        return KeyRange.prefix(Bytes.of(NODES + withSlash(LongPaths.shorten(path)) + "/"));
     }
 
-    /** Returns the keys with the fields of all znodes below this one. */
+    /**
+     * Returns the keys with the fields of all znodes below this one. For a long path it also has
+     * those below the other long paths of the same anchor.
+     */
     static KeyRange below(String path) {
-        return KeyRange.prefix(Bytes.of(NODES + withSlash(path)));
+        String start = ZnodePaths.isLong(path) ? LongPaths.anchorOf(path) + "/" + LongPaths.MARK : withSlash(path);
+        return KeyRange.prefix(Bytes.of(NODES + start));
     }
 
     private static String withSlash(String path) {
         return path.equals(ZnodePaths.ROOT) ? path : path + "/";
     }
 
-    static Bytes empty(String path) {
-        return Bytes.of(EMPTY + path);
+    static Bytes empty(String shortened) {
+        return Bytes.of(EMPTY + shortened);
     }
 
-    static String pathOfEmpty(Bytes key) {
+    static String shortenedOfEmpty(Bytes key) {
         return key.utf8().substring(EMPTY.length());
     }
 
     static Bytes deleted(String path) {
-        return Bytes.of(DELETED + path);
+        return Bytes.of(DELETED + LongPaths.shorten(path));
     }
 
     static String pathOfDeleted(Bytes key) {

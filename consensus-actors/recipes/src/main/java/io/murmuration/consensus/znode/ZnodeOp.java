@@ -6,12 +6,15 @@ import org.jspecify.annotations.Nullable;
 /** A write of a client, or one part of its transaction. A version of -1 stands for any. */
 public sealed interface ZnodeOp {
 
+    /** Returns the path as the client has sent it; empty for an invalid part. */
+    String path();
+
     /** How long a znode lives. The ordinals are in the log. */
     enum Kind {
         PERSISTENT,
         /** Until its session ends. */
         EPHEMERAL,
-        /** Until a second or two after its last child has gone. */
+        /** Until a minute after its last child has gone. */
         CONTAINER
     }
 
@@ -31,5 +34,11 @@ public sealed interface ZnodeOp {
      * A part that is wrong whatever the tree contains. A transaction ends with this error only if
      * the parts before it have none.
      */
-    record Invalid(ZnodeError error) implements ZnodeOp {}
+    record Invalid(ZnodeError error) implements ZnodeOp {
+
+        @Override
+        public String path() {
+            return "";
+        }
+    }
 }

@@ -1,6 +1,8 @@
 package io.murmuration.consensus.znode;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.machine.FeatureLevel;
 import java.util.List;
 
 /** The rules for the paths of znodes. */
@@ -8,8 +10,8 @@ public final class ZnodePaths {
 
     public static final String ROOT = "/";
 
-    /** Bytes of a path. It then fits a key. */
-    private static final int MAX_BYTES = 4_000;
+    /** Bytes of a path that fits a key. */
+    static final int SHORT_BYTES = 4_000;
 
     public static final String SYSTEM = "/zookeeper";
     public static final String QUOTAS = "/zookeeper/quota";
@@ -31,9 +33,19 @@ public final class ZnodePaths {
         return path.indexOf('/') >= 0 && path.indexOf(0) < 0;
     }
 
-    /** Returns whether the path does not fit a key. ZooKeeper has no such limit. */
+    /** Returns whether the path does not fit a key, and needs {@link FeatureLevel#TREE_LIMITS}. */
+    public static boolean isLong(String path) {
+        return exceeds(path, SHORT_BYTES);
+    }
+
+    /** Returns whether the path does not fit a value, and so no request to ZooKeeper either. */
     public static boolean isTooLong(String path) {
-        return path.length() > MAX_BYTES / 3 && Bytes.of(path).size() > MAX_BYTES;
+        return exceeds(path, Limits.VALUE_BYTES);
+    }
+
+    private static boolean exceeds(String path, int bytes) {
+        return path.length() > bytes
+                || (path.length() > bytes / 3 && Bytes.of(path).size() > bytes);
     }
 
     /** Returns whether ZooKeeper allows this path. */

@@ -30,6 +30,20 @@ public sealed interface ZnodeRequest {
      */
     record Write(long session, long connection, List<Identity> shown, List<ZnodeOp> ops) implements ZnodeRequest {}
 
+    /** Tells the tree the longest time-out that a port gives. The listener is not told of it. */
+    record Allow(int timeoutMillis) implements ZnodeRequest {
+
+        @Override
+        public long session() {
+            return 0;
+        }
+
+        @Override
+        public long connection() {
+            return 0;
+        }
+    }
+
     /**
      * A step of an import, which comes from the command line and has no session. Its result is in
      * the response.

@@ -29,6 +29,9 @@ public final class ZnodeTable {
     /** Ephemeral znodes of one session, which all go at one revision. */
     public static final int MAX_EPHEMERALS = Limits.DELETIONS;
 
+    /** The longest time-out that a port gives by default. */
+    public static final int USUAL_TIMEOUT_MILLIS = 40_000;
+
     private static final String USAGE = "/zookeeper_stats";
     private static final String LIMITS = "/zookeeper_limits";
     private static final AccessList READ_ONLY =
@@ -74,7 +77,29 @@ public final class ZnodeTable {
         return isClosed() ? opensNanos : 0;
     }
 
-    /** Returns whether the tree has had a client. */
+    /** Returns the longest time-out that a session may have had, also one that is not known. */
+    public int longestTimeoutMillis() {
+        KeyValue longest = keys.get(ZnodeKeys.LONGEST_TIMEOUT);
+        return longest == null
+                ? USUAL_TIMEOUT_MILLIS
+                : ByteBuffer.wrap(longest.value().toArray()).getInt();
+    }
+
+    /** A closed tree waits longer: the former cluster may have got the setting after a backup. */
+    void allow(int timeoutMillis) {
+        long more = (long) timeoutMillis - longestTimeoutMillis();
+        if (more > 0) {
+            keys.put(
+                    ZnodeKeys.LONGEST_TIMEOUT,
+                    new Output(Integer.BYTES).i4(timeoutMillis).toValue(),
+                    0);
+            if (isClosed()) {
+                close(opensNanos + more * 1_000_000);
+            }
+        }
+    }
+
+    /** Returns whether the tree has had a client, or a port that allows long time-outs. */
     public boolean isUsed() {
         return keys.count(ZnodeKeys.ALL) > 0;
     }
@@ -149,8 +174,7 @@ public final class ZnodeTable {
         ZnodeError error = null;
         try {
             checkConnection(request);
-            ZnodeWrite write = new ZnodeWrite(
-                    draft, at.wallMillis(), request, countEphemerals(request.session()), containers.deleted);
+            ZnodeWrite write = new ZnodeWrite(draft, at, request, countEphemerals(request.session()), containers.deleted);
             for (ZnodeOp op : request.ops()) {
                 results.add(write.apply(op));
             }
@@ -178,7 +202,7 @@ public final class ZnodeTable {
     }
 
     private boolean commit(ZnodeDraft draft, Applied at) {
-        containers.note(draft, at.logNanos());
+        containers.note(draft, at);
         return draft.commit(listener);
     }
 
@@ -192,7 +216,7 @@ public final class ZnodeTable {
                 sessions.add(session.session());
                 keys.delete(key);
             } else if (ZnodeKeys.isData(key)) {
-                draft.delete(ZnodeKeys.pathOfData(key));
+                draft.delete(ZnodeKeys.pathOfData(key, keys));
             }
         }
         commit(draft, at);
@@ -210,7 +234,7 @@ public final class ZnodeTable {
             open();
         }
         ZnodeDraft draft = draft();
-        containers.elapsed(draft, at.logNanos());
+        containers.elapsed(draft, at);
         draft.commit(listener);
     }
 
@@ -256,34 +280,51 @@ public final class ZnodeTable {
         String counted = quota.substring(ZnodePaths.QUOTAS.length());
         Znode top = stored(counted);
         long[] bytes = {top == null ? 0 : top.dataLength()};
-        keys.scan(ZnodeKeys.below(counted), entry -> {
-            bytes[0] += Znode.of(entry).dataLength();
-            return true;
-        });
+        scanBelow(counted, entry -> bytes[0] += Znode.of(entry).dataLength());
         return Bytes.of("count=" + (top == null ? 0 : 1 + countBelow(counted)) + ",bytes=" + bytes[0]);
     }
 
-    /** Passes the names of a znode's children in UTF-8, in their order. */
+    /** Passes the names of a znode's children in UTF-8. */
     public void children(String path, Consumer<Bytes> names) {
         KeyRange range = ZnodeKeys.children(path);
         int from = range.from().size();
+        int name = path.equals(ZnodePaths.ROOT) ? 1 : path.length() + 1;
         keys.scan(range, entry -> {
             byte[] key = entry.key().toArray();
-            names.accept(Bytes.wrap(Arrays.copyOfRange(key, from, key.length)));
+            names.accept(
+                    key[from] == LongPaths.MARK
+                            ? Bytes.of(ZnodeKeys.longPathOf(entry.key(), keys).substring(name))
+                            : Bytes.wrap(Arrays.copyOfRange(key, from, key.length)));
             return true;
         });
     }
 
-    /** Returns the number of all znodes below one, without visiting each. */
+    /** Returns the number of all znodes below one. Only below a long path it visits each. */
     public long countBelow(String path) {
-        return keys.count(ZnodeKeys.below(path));
+        if (!ZnodePaths.isLong(path)) {
+            return keys.count(ZnodeKeys.below(path));
+        }
+        long[] count = {0};
+        scanBelow(path, entry -> count[0]++);
+        return count[0];
+    }
+
+    private void scanBelow(String path, Consumer<KeyValue> visitor) {
+        boolean isExact = !ZnodePaths.isLong(path);
+        String start = path + "/";
+        keys.scan(ZnodeKeys.below(path), entry -> {
+            if (isExact || ZnodeKeys.longPathOf(entry.key(), keys).startsWith(start)) {
+                visitor.accept(entry);
+            }
+            return true;
+        });
     }
 
     /** Returns the paths of a session's ephemeral znodes. */
     public List<String> ephemerals(long session) {
         return keys.boundTo(session).stream()
                 .filter(ZnodeKeys::isData)
-                .map(ZnodeKeys::pathOfData)
+                .map(key -> ZnodeKeys.pathOfData(key, keys))
                 .toList();
     }
 

@@ -1,6 +1,8 @@
 package io.murmuration.consensus.znode;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.znode.ZnodeListener.Result;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -13,10 +15,11 @@ import java.util.Map;
  */
 final class ZnodeWrite {
 
-    private static final int DIGITS = 10;
+    static final int DIGITS = 10;
 
     private final ZnodeDraft draft;
     private final long millis;
+    private final boolean takesLongPaths;
     private final long session;
     private final DeletedContainers deleted;
     private final List<Identity> shown;
@@ -27,10 +30,11 @@ final class ZnodeWrite {
     private int ephemerals;
 
     /** @param ephemerals how many the session has */
-    ZnodeWrite(ZnodeDraft draft, long millis, ZnodeRequest.Write request, int ephemerals, DeletedContainers deleted) {
+    ZnodeWrite(ZnodeDraft draft, Applied at, ZnodeRequest.Write request, int ephemerals, DeletedContainers deleted) {
         this.deleted = deleted;
         this.draft = draft;
-        this.millis = millis;
+        millis = at.wallMillis();
+        takesLongPaths = at.level() >= FeatureLevel.TREE_LIMITS;
         session = request.session();
         shown = request.shown();
         this.ephemerals = ephemerals;
@@ -73,7 +77,8 @@ final class ZnodeWrite {
         Znode parent = allowed(above, AccessList.CREATE);
         String path =
                 create.isSequential() ? create.path() + digits(parent.children().created()) : create.path();
-        check(ZnodePaths.isValid(path) && !ZnodePaths.isTooLong(path), ZnodeError.BAD_ARGUMENTS);
+        boolean fits = takesLongPaths ? !ZnodePaths.isTooLong(path) : !ZnodePaths.isLong(path);
+        check(ZnodePaths.isValid(path) && fits, ZnodeError.BAD_ARGUMENTS);
         check(draft.find(path) == null, ZnodeError.NODE_EXISTS);
         check(parent.owner() == 0, ZnodeError.NO_CHILDREN_FOR_EPHEMERALS);
         if (create.kind() == ZnodeOp.Kind.EPHEMERAL) {

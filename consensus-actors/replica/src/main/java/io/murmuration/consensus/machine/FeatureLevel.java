@@ -100,6 +100,12 @@ public final class FeatureLevel {
     /** Sessions, locks and transactions of Consul's port. */
     public static final int CONSUL_SESSIONS = 16;
 
+    /**
+     * ZooKeeper's tree has paths of more than 4,000 bytes, keeps empty containers for a minute, and
+     * knows the longest time-out that its ports allow.
+     */
+    public static final int TREE_LIMITS = 16;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = ARBITER;
 

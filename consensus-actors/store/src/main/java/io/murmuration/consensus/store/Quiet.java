@@ -28,9 +28,6 @@ final class Quiet {
     /** A lease may be longer than the log's time can count. */
     private static final long LONGEST_MILLIS = Duration.ofDays(3_650).toMillis();
 
-    /** The longest time-out that ZooKeeper's port gives by default. */
-    private static final long UNKNOWN_SESSION_MILLIS = 40_000;
-
     private static final long UNKNOWN = -1;
     private static final Bytes LOCKS = LockKey.whole(LockSpace.LOCKS);
     private static final Bytes ELECTIONS = LockKey.whole(LockSpace.ELECTIONS);
@@ -87,7 +84,7 @@ final class Quiet {
         if (!succession.complete()
                 && succession.quiet().zookeeper() == 0
                 && store.znodes().isUsed()) {
-            times = times.max(QuietTimes.of(Kind.ZOOKEEPER, UNKNOWN_SESSION_MILLIS));
+            times = times.max(QuietTimes.of(Kind.ZOOKEEPER, store.znodes().longestTimeoutMillis()));
         }
         for (Kind kind : Kind.values()) {
             long until = at.logNanos() + Math.min(times.millis(kind), LONGEST_MILLIS) * MILLI;

@@ -166,6 +166,8 @@ class StoreFormatsTest {
         command("session of the tree", 30, attach, ZnodeCodec::encode, ZnodeCodec::read);
         ZnodeRequest write = new ZnodeRequest.Write(5, 6, List.of(ann), ops);
         command("write to the tree", 30, write, ZnodeCodec::encode, ZnodeCodec::read);
+        ZnodeRequest allow = new ZnodeRequest.Allow(300_000);
+        command("time-out of the tree", 30, allow, ZnodeCodec::encode, ZnodeCodec::read);
         Znode znode = new Znode(1, 2, new Znode.Data(3, 4, 5, 6), new Znode.Children(7, 9, 8), 10, acl, 0, true);
         list.format(
                 "znode",

@@ -191,6 +191,11 @@ final class ZooKeeperCommand implements Runnable {
             return answer.path("left").asBoolean();
         }
 
+        @Override
+        public int level() {
+            return client.ask("GET", "/raft").path("level").asInt();
+        }
+
         /** A store is full at 15/16 of its quota. */
         @Override
         public long freeBytes() {

@@ -271,9 +271,11 @@ final class FourthMilestone {
             assertThat(text(session.call(GET_DATA, "/secret", false))).isEqualTo("hidden");
 
             session.call(DELETE, "/container/child", -1);
-            Awaitility.await()
-                    .atMost(MINUTE)
-                    .until(() -> session.ask(EXISTS, "/container", false).error() == NO_NODE);
+            // It is still a container: it waits for its deletion, or has gone.
+            assertThat(get(node.coordination().kv().get("/_zookeeper/empty/container"))
+                                    .isPresent()
+                            || session.ask(EXISTS, "/container", false).error() == NO_NODE)
+                    .isTrue();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.znode.ImportStep;
 import io.murmuration.lab.faults.SecuredNodes.Result;
 import io.murmuration.zookeeper.internal.server.JuteWriter;
@@ -90,12 +91,14 @@ class ZooKeeperImportTest {
             for (String path : List.of("/k", "/k/a", "/zookeeper/quota/k", "/zookeeper/quota/k/a")) {
                 create(source, path, null, 0);
             }
-            TreeImport.run(source, "/k", new Noting(paths));
+            TreeImport.run(source, "/k", new Noting(paths, FeatureLevel.TREE));
+            create(source, "/k/" + "x".repeat(4_200), null, 0);
+            assertRefused(new Noting(paths, FeatureLevel.TREE), "longer than 4,000 bytes (1). These need feature level");
         }
         assertThat(paths).containsExactly("/", "/a", "/zookeeper/quota", "/zookeeper/quota/a");
     }
 
-    private record Noting(List<String> paths) implements TreeImport.Target {
+    private record Noting(List<String> paths, int level) implements TreeImport.Target {
 
         @Override
         public boolean apply(ImportStep step) {
@@ -220,6 +223,11 @@ class ZooKeeperImportTest {
 
     /** A target that changes the source after the data of the root have been read. */
     private record Disturbing(Runnable change, long freeBytes) implements TreeImport.Target {
+
+        @Override
+        public int level() {
+            return FeatureLevel.NEWEST;
+        }
 
         @Override
         public boolean apply(ImportStep step) {

@@ -103,6 +103,7 @@ final class LayerRules {
                     "java.util.stream",
                     "org.jspecify..",
                     TOP + "security.text")
+            .or(nameMatching("java\\.security\\.(MessageDigest|NoSuchAlgorithmException)"))
             .and(not(nameMatching(WORLDLY))));
 
     private static final DescribedPredicate<JavaClass> PRODUCT = not(

@@ -45,6 +45,29 @@ public final class Connection {
     /** The paths at which it has watches. */
     final Set<String> watched = new LinkedHashSet<>();
 
+    /** The heap that these take. */
+    long watchBytes;
+
+    /** The most that they have taken while it {@link #isReturning}. */
+    long broughtBytes;
+
+    /**
+     * Whether it has resumed a session less than a time-out ago. Its client may come from a node
+     * that has failed, and may use the reserves.
+     */
+    boolean isReturning;
+
+    long attachedNanos;
+
+    /** Whether it came beyond the limit of connections, where only a session can be resumed. */
+    boolean isExtra;
+
+    /** What its end counts against its session: see {@link StuckSessions}. */
+    int strikes;
+
+    /** Whether the server ends its session, because its client is stuck at a limit. */
+    boolean isExpelled;
+
     /** Whether another connection has taken its session. Its next turn then closes it. */
     boolean hasMoved;
 

@@ -28,8 +28,10 @@ final class Connections {
     private final Map<Closing, Long> closed = new EnumMap<>(Closing.class);
     private final Map<Refusal, Long> refused = new EnumMap<>(Refusal.class);
     private final Map<Enum<?>, Long> loggedNanos = new LinkedHashMap<>();
+    private long expelled;
     private long lastNumber;
     private long heapBytes;
+    private int returning;
     private @Nullable Connection spared;
     private long mostSparedBytes;
 
@@ -84,18 +86,26 @@ final class Connections {
         return heapBytes;
     }
 
+    void setReturning(Connection connection, boolean isReturning) {
+        returning += (isReturning ? 1 : 0) - (connection.isReturning ? 1 : 0);
+        connection.isReturning = isReturning;
+    }
+
     /**
      * Closes the connections that take the most, until all fit. The one that has last got an answer
-     * of half the limit or more does not count: what the tree has accepted can be read.
+     * of half the limit or more does not count: what the tree has accepted can be read. The limit
+     * is twice as high while clients return, as those of a failed node ask for everything at once.
      */
     void fit() {
-        if (heapBytes - sparedBytes() > maxBytes) {
+        long limit = returning > 0 ? 2 * maxBytes : maxBytes;
+        if (heapBytes - sparedBytes() > limit) {
             all().forEach(Connection::dropEmptyBuffers);
         }
-        while (heapBytes - sparedBytes() > maxBytes) {
+        while (heapBytes - sparedBytes() > limit) {
             Connection largest = all().stream()
                     .max(Comparator.comparingLong(each -> each.heapBytes() - (each == spared ? sparedBytes() : 0)))
                     .orElseThrow();
+            largest.strikes = 1;
             close(largest, Closing.BUFFERS, "");
         }
     }
@@ -140,16 +150,30 @@ final class Connections {
         }
     }
 
-    /** Logs why a request has failed for lack of room, as its error does not tell the client. */
+    /** Logs why a request has failed, as its error does not tell the client. */
     void refused(Connection connection, Refusal why, String detail) {
         long times = refused.merge(why, 1L, Long::sum);
         if (isTimeToLog(why)) {
             LOG.warn(
-                    "request of a ZooKeeper client refused with SystemError: client={} session={} times={} reason={}",
+                    "request of a ZooKeeper client refused with {}: client={} session={} times={} reason={}",
+                    why.error,
                     connection.link.client(),
                     Long.toHexString(connection.session),
                     times,
                     detail.isEmpty() ? why.text : detail);
+        }
+    }
+
+    /** Logs that the server ends a session. */
+    void expelled(Connection connection) {
+        expelled++;
+        if (isTimeToLog(Closing.SESSION_ENDED)) {
+            LOG.warn(
+                    "session of a ZooKeeper client ended: client={} session={} times={} reason={}",
+                    connection.link.client(),
+                    Long.toHexString(connection.session),
+                    expelled,
+                    "its watches do not fit this node, or its requests and answers have not fitted three times");
         }
     }
 
@@ -164,6 +188,7 @@ final class Connections {
 
     void remove(Connection connection) {
         byNumber.remove(connection.number);
+        setReturning(connection, false);
     }
 
     /** Returns how many connections were closed for each reason. */

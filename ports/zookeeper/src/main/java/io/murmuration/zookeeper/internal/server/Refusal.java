@@ -1,14 +1,17 @@
 package io.murmuration.zookeeper.internal.server;
 
-/** Why there was no room for a request. The client gets the same error for all of these. */
+/** Why a request was refused, if its error does not tell the client. */
 enum Refusal {
-    WRITE("the session has 50,000 ephemeral znodes, or the store is full"),
-    WATCH(Closing.WATCHES.text),
-    MULTI_READ("the answer to a multiRead takes more than 8 MiB, or a tenth of a second");
+    WRITE("SystemError", "the session has 50,000 ephemeral znodes, or the store is full"),
+    WATCH("SystemError", Closing.WATCHES.text),
+    MULTI_READ("SystemError", "the answer to a multiRead takes more than 8 MiB, or a tenth of a second"),
+    LONG_PATH("BadArguments", "a path of more than 4,000 bytes needs feature level 16: update the nodes below it");
 
+    final String error;
     final String text;
 
-    Refusal(String text) {
+    Refusal(String error, String text) {
+        this.error = error;
         this.text = text;
     }
 }

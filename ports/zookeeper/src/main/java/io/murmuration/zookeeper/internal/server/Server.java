@@ -95,14 +95,16 @@ public final class Server implements ZnodeListener {
         connections = new Connections(effects, settings.bufferBytes(), random);
         watches = new Watches(connections, settings.watchBytes());
         reads = new Reads(connections, watches, replica::effort, settings.bufferBytes() / 4);
-        writes = new Writes(effects, connections, settings.bufferBytes() / 4);
+        writes = new Writes(effects, connections, settings.bufferBytes() / 4, () -> replica.status().level());
         sessions = new Sessions(effects, connections, settings, random);
     }
 
     /** A client has connected. */
     public Connection opened(Link link) {
         Connection connection = connections.add(link);
-        if (connections.all().size() > settings.maxConnections()) {
+        connection.isExtra = connections.all().size() > settings.maxConnections();
+        // As many again may come from a node that has failed.
+        if (connections.all().size() > 2L * settings.maxConnections()) {
             close(connection, Closing.CONNECTIONS, "");
         }
         return connection;
@@ -226,6 +228,11 @@ public final class Server implements ZnodeListener {
     private boolean hasValidRequest(Connection connection) {
         int length = connection.input.size() < Integer.BYTES ? HEADER_BYTES : connection.input.intAt(0);
         if (length < HEADER_BYTES || length > MAX_REQUEST_BYTES) {
+            // A client sends its watches again at each connection.
+            if (connection.input.size() >= Integer.BYTES + HEADER_BYTES
+                    && Types.setsWatches(connection.input.intAt(HEADER_BYTES))) {
+                connection.strikes = StuckSessions.STRIKES;
+            }
             close(
                     connection,
                     length < HEADER_BYTES || connection.stage == Stage.NEW ? Closing.MALFORMED : Closing.TOO_LARGE,
@@ -301,7 +308,7 @@ public final class Server implements ZnodeListener {
     private void answer(int xid, int type, JuteReader in, Connection connection) {
         JuteWriter out = connection.out;
         long zxid = replica.tree().zxid();
-        boolean setsWatches = type == Types.SET_WATCHES || type == Types.SET_WATCHES2;
+        boolean setsWatches = Types.setsWatches(type);
         int before = connection.output.size();
         try {
             if (setsWatches) {
@@ -330,6 +337,7 @@ public final class Server implements ZnodeListener {
     private void refuse(int xid, ZnodeError error, boolean setsWatches, int before, Connection connection) {
         if (setsWatches) {
             // Clients do not look at this answer, and would wait for events that never come.
+            connection.strikes = StuckSessions.STRIKES;
             close(connection, error == ZnodeError.NO_ROOM ? Closing.WATCHES : Closing.MALFORMED, "");
             return;
         }
@@ -359,6 +367,9 @@ public final class Server implements ZnodeListener {
             }
         }
         sessions.renew();
+        if (stopped.isEmpty()) {
+            sessions.announce(replica);
+        }
     }
 
     public Figures figures() {

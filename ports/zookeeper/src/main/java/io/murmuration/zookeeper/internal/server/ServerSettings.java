@@ -1,7 +1,8 @@
 package io.murmuration.zookeeper.internal.server;
 
 /**
- * The limits of a server.
+ * The limits of a server. With clients that resume their sessions, connections, buffers and watches
+ * may take twice as much.
  *
  * @param superDigest the id that passes every access list; empty = none
  * @param bufferBytes for the requests and answers of all connections together

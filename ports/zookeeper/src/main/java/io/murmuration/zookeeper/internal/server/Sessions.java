@@ -4,10 +4,13 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.node.LocalTree;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.znode.Identity;
 import io.murmuration.consensus.znode.ZnodeCodec;
 import io.murmuration.consensus.znode.ZnodeError;
 import io.murmuration.consensus.znode.ZnodeRequest;
+import io.murmuration.consensus.znode.ZnodeTable;
 import io.murmuration.zookeeper.internal.server.Connection.Stage;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -31,6 +34,9 @@ final class Sessions {
 
     private static final int PASSWORD_BYTES = 16;
 
+    /** Of one connection. With its address and the super user, they fill a command's identities. */
+    private static final int MAX_PASSWORDS = ZnodeCodec.MAX_IDENTITIES - 2;
+
     /** The heap that an identity takes beside its text. */
     private static final int IDENTITY_BYTES = 80;
 
@@ -46,8 +52,10 @@ final class Sessions {
     /** The connections from which a session has moved, by that session. */
     private final Map<Long, Connection> moved = new HashMap<>();
 
+    private final StuckSessions stuck = new StuckSessions();
     private List<Connection> wanted = new ArrayList<>();
     private boolean isRenewing;
+    private boolean isAnnouncing;
 
     Sessions(Server.Effects effects, Connections connections, ServerSettings settings, RandomGenerator random) {
         this.effects = effects;
@@ -71,6 +79,11 @@ final class Sessions {
         connection.knowsReadOnly = in.hasMore();
         if (seen > zxid) {
             connections.close(connection, Closing.AHEAD, "");
+            return;
+        } else if (connection.session == 0
+                && connection.isExtra
+                && connections.all().size() > settings.maxConnections()) {
+            connections.close(connection, Closing.CONNECTIONS, "");
             return;
         }
         connection.stage = Stage.ATTACHING;
@@ -144,7 +157,14 @@ final class Sessions {
         connections.wake(connection);
         if (isAccepted) {
             connection.stage = Stage.ATTACHED;
+            connection.attachedNanos = effects.nowNanos();
+            connections.setReturning(connection, !request.isNew());
             bySession.put(connection.session, connection);
+            if (stuck.contains(connection.session, effects.nowNanos())) {
+                connection.isExpelled = true;
+                connections.expelled(connection);
+                end(0, connection);
+            }
         } else if (request.isNew()) {
             connections.close(connection, Closing.SESSION_ENDED, "");
         } else {
@@ -185,29 +205,27 @@ final class Sessions {
 
     /** Returns whether the client may get an answer now. If not, it gets a turn when it may. */
     boolean isRenewed(Connection connection) {
-        boolean isRenewed = isFresh(connection);
+        // A little less than a third, for clocks that drift.
+        boolean isRenewed = effects.nowNanos() - connection.renewedNanos < connection.timeoutNanos() / 10 * 3;
         if (!isRenewed) {
             want(connection);
         }
         return isRenewed;
     }
 
-    private boolean isFresh(Connection connection) {
-        // A little less than a third, for clocks that drift.
-        return effects.nowNanos() - connection.renewedNanos < connection.timeoutNanos() / 10 * 3;
-    }
-
     /**
-     * The same for what waits to be sent, such as events. A client pings after a third of its
-     * time-out. One that is overdue has to be heard first, or events would keep its session alive.
+     * The same for what waits to be sent, such as events. These renew the session of a silent
+     * client, but not for ever: the server closes a connection that is silent for its time-out.
      */
     boolean mayBeTold(Connection connection) {
-        boolean isOverdue = effects.nowNanos() - connection.heardNanos > connection.timeoutNanos() / 5 * 2;
-        return connection.stage != Stage.OPEN || (isOverdue ? isFresh(connection) : isRenewed(connection));
+        return connection.stage != Stage.OPEN || isRenewed(connection);
     }
 
     /** Renews the session of a client that was heard, early enough that a busy one never waits. */
     void tick(Connection connection, long nowNanos) {
+        if (connection.isReturning && nowNanos - connection.attachedNanos > connection.timeoutNanos()) {
+            connections.setReturning(connection, false);
+        }
         if (connection.wantsRenewal && nowNanos - connection.wantedNanos > connection.timeoutNanos() / 3) {
             connections.close(connection, Closing.NOT_RENEWED, "");
         } else if (connection.stage == Stage.OPEN
@@ -278,7 +296,29 @@ final class Sessions {
         }
     }
 
-    /** Ends the session, as its client asks. The answer follows when its znodes are gone here. */
+    /**
+     * Tells the tree the longest time-out of this port, unless it knows one as long. A cluster that
+     * is restored from a later backup waits for that time.
+     */
+    void announce(LocalTree replica) {
+        int millis = settings.maxTimeoutMillis();
+        if (millis <= ZnodeTable.USUAL_TIMEOUT_MILLIS
+                || isAnnouncing
+                || millis <= replica.tree().longestTimeoutMillis()
+                || replica.status().level() < FeatureLevel.TREE_LIMITS) {
+            return;
+        }
+        isAnnouncing = true;
+        byte[] command = ZnodeCodec.encode(new ZnodeRequest.Allow(millis));
+        // After a failure, the next tick asks again.
+        effects.call(
+                (core, deadline, now) -> core.command(command, deadline, now),
+                RENEWING,
+                response -> isAnnouncing = false,
+                why -> isAnnouncing = false);
+    }
+
+    /** Ends the session. The answer follows when its znodes are gone here. */
     void end(int xid, Connection connection) {
         connection.stage = Stage.ENDING;
         connection.closingXid = xid;
@@ -296,7 +336,10 @@ final class Sessions {
             expired(former);
         }
         Connection connection = bySession.remove(session);
-        if (connection != null && connection.stage == Stage.ENDING) {
+        if (connection != null && connection.stage == Stage.ENDING && connection.isExpelled) {
+            refuse(connection);
+            connections.wake(connection);
+        } else if (connection != null && connection.stage == Stage.ENDING) {
             connection.out.begin(connection.closingXid, zxid, null).end();
             connection.stage = Stage.FINISHED;
             connections.wake(connection);
@@ -310,6 +353,9 @@ final class Sessions {
         moved.remove(connection.session, connection);
         if (bySession.remove(connection.session, connection)) {
             wantIfHeard(connection);
+            if (connection.strikes > 0) {
+                stuck.add(connection.session, connection.strikes, effects.nowNanos());
+            }
         }
     }
 
@@ -330,7 +376,10 @@ final class Sessions {
             }
             shown.add(identity);
         }
-        boolean fits = identity.isValid() && shown.size() <= ZnodeCodec.MAX_IDENTITIES;
+        long passwords = shown.stream()
+                .filter(each -> each.scheme().equals(Identity.DIGEST))
+                .count();
+        boolean fits = identity.isValid() && passwords <= MAX_PASSWORDS;
         if (fits && shown.size() > connection.shown.size()) {
             connection.shown = List.copyOf(shown);
             long bytes = IDENTITY_BYTES + 2L * id.length();

@@ -48,4 +48,8 @@ public final class Types {
             default -> false;
         };
     }
+
+    static boolean setsWatches(int type) {
+        return type == SET_WATCHES || type == SET_WATCHES2;
+    }
 }

@@ -10,7 +10,12 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The watches of a server's connections. The kinds that one has at a path are a sum of bits. */
+/**
+ * The watches of a server's connections. The kinds that one has at a path are a sum of bits.
+ *
+ * <p>New watches have one share of the heap. What returning clients bring along does not count
+ * there, and all watches together have two shares: that is the room for a node that fails.
+ */
 final class Watches {
 
     /** Once, when the znode is created, changed or deleted. */
@@ -36,6 +41,7 @@ final class Watches {
     private final long maxBytes;
     private final Map<String, Map<Connection, Integer>> byPath = new HashMap<>();
     private long heapBytes;
+    private long newBytes;
     private int count;
     private int recursive;
     private long changes;
@@ -57,15 +63,27 @@ final class Watches {
     void add(Connection connection, String path, int kind) {
         int before = kinds(connection, path);
         if (before == 0) {
-            if (heapBytes + bytesOf(path) > maxBytes) {
+            long bytes = bytesOf(path);
+            boolean isNew = !connection.isReturning && connection.watchBytes + bytes > connection.broughtBytes;
+            if (heapBytes + bytes > 2 * maxBytes || (isNew && newBytes + bytes > maxBytes)) {
                 connections.refused(connection, Refusal.WATCH, "");
                 throw ZnodeError.NO_ROOM.exception();
             }
-            heapBytes += bytesOf(path);
+            grown(connection, bytes);
             connection.watched.add(path);
         }
         byPath.computeIfAbsent(path, first -> new LinkedHashMap<>(2)).put(connection, before | kind);
         counted(before, before | kind);
+    }
+
+    private void grown(Connection connection, long bytes) {
+        heapBytes += bytes;
+        newBytes -= Math.max(0, connection.watchBytes - connection.broughtBytes);
+        connection.watchBytes += bytes;
+        if (connection.isReturning) {
+            connection.broughtBytes = Math.max(connection.broughtBytes, connection.watchBytes);
+        }
+        newBytes += Math.max(0, connection.watchBytes - connection.broughtBytes);
     }
 
     private static long bytesOf(String path) {
@@ -105,7 +123,7 @@ final class Watches {
             return true;
         }
         connection.watched.remove(path);
-        heapBytes -= bytesOf(path);
+        grown(connection, -bytesOf(path));
         return false;
     }
 

@@ -4,10 +4,12 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.client.Order;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.znode.ZnodeCodec;
 import io.murmuration.consensus.znode.ZnodeError;
 import io.murmuration.consensus.znode.ZnodeListener;
 import io.murmuration.consensus.znode.ZnodeOp;
+import io.murmuration.consensus.znode.ZnodePaths;
 import io.murmuration.consensus.znode.ZnodeRequest;
 import io.murmuration.zookeeper.internal.server.Connection.Stage;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
+import java.util.function.IntSupplier;
 
 /**
  * Sends the writes of each connection to the store as one {@link Order}, and answers each when this
@@ -59,12 +62,15 @@ final class Writes {
     private final Server.Effects effects;
     private final Connections connections;
     private final long maxBytesOfAll;
+    private final IntSupplier level;
     private final Set<Connection> waitingForRoom = new LinkedHashSet<>();
     private final LongSummaryStatistics millis = new LongSummaryStatistics();
     private int count;
     private long bytes;
 
-    Writes(Server.Effects effects, Connections connections, long maxBytesOfAll) {
+    /** @param level returns the feature level of the store */
+    Writes(Server.Effects effects, Connections connections, long maxBytesOfAll, IntSupplier level) {
+        this.level = level;
         this.effects = effects;
         this.connections = connections;
         this.maxBytesOfAll = maxBytesOfAll;
@@ -94,6 +100,7 @@ final class Writes {
     void take(int xid, int type, JuteReader in, Connection connection) {
         List<ZnodeOp> ops = new ArrayList<>(1);
         WriteRequest request = WriteRequest.read(xid, type, in, connection.shown, ops);
+        ops.replaceAll(op -> withinLevel(op, connection));
         byte[] command;
         try {
             command = command(connection, ops);
@@ -107,6 +114,15 @@ final class Writes {
         count++;
         bytes += write.heapBytes;
         send(connection);
+    }
+
+    /** The leader would refuse the whole command, which closes the connection. */
+    private ZnodeOp withinLevel(ZnodeOp op, Connection connection) {
+        if (!ZnodePaths.isLong(op.path()) || level.getAsInt() >= FeatureLevel.TREE_LIMITS) {
+            return op;
+        }
+        connections.refused(connection, Refusal.LONG_PATH, "");
+        return new ZnodeOp.Invalid(ZnodeError.BAD_ARGUMENTS);
     }
 
     private static byte[] command(Connection connection, List<ZnodeOp> ops) {

@@ -25,8 +25,10 @@ final class Obstacles {
                 "have an access list with another scheme than world, digest and ip (such as sasl or x509), with more"
                         + " than 256 entries, or with an id of more than 1,000 characters",
                 "Change these lists in the source"),
-        PATH("have a path that is invalid or longer than 4,000 bytes", "Delete or rename them in the source"),
-        DATA("have more than 1 MiB of data, or 1.5 MiB with their access list", "Make them smaller in the source"),
+        PATH("have a path that is invalid or longer than 1 MiB", "Delete or rename them in the source"),
+        DATA(
+                "have more than 1 MiB of data, or 1.5 MiB with their path and access list",
+                "Make them smaller in the source"),
         RESERVED("would take the place of /zookeeper", "Import without a chroot");
 
         private final String what;

@@ -1,5 +1,6 @@
 package io.murmuration.zookeeper.internal.source;
 
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.znode.ImportStep;
 import io.murmuration.consensus.znode.ZnodeError;
 import java.io.IOException;
@@ -21,6 +22,9 @@ public final class TreeImport {
 
         /** Returns how many more bytes the store takes, as its quota counts them. */
         long freeBytes();
+
+        /** Returns the feature level of the store. */
+        int level();
     }
 
     /**
@@ -74,6 +78,10 @@ public final class TreeImport {
         boolean areLeft = target.apply(new ImportStep.Check());
         long zxid = source.sync();
         TreeWalk.Totals totals = new TreeWalk(source, zxid, null).walk(chroot);
+        if (totals.longPaths() > 0 && target.level() < FeatureLevel.TREE_LIMITS) {
+            throw new Refused("the source has znodes whose path is longer than 4,000 bytes (" + totals.longPaths()
+                    + "). These need feature level " + FeatureLevel.TREE_LIMITS + ": update the nodes below it");
+        }
         if (areLeft) {
             // What an earlier import has left would count as used space.
             begin();

@@ -28,8 +28,9 @@ final class TreeWalk {
      *
      * @param bytes that the quota of a store counts
      * @param aversions the sum of the versions of all access lists, whose changes leave no zxid
+     * @param longPaths how many znodes have a path that needs a feature level
      */
-    record Totals(long znodes, long bytes, long aversions) {}
+    record Totals(long znodes, long bytes, long aversions, long longPaths) {}
 
     private static final int ZNODES_AT_ONCE = 1_000;
 
@@ -61,6 +62,7 @@ final class TreeWalk {
     private long znodes;
     private long bytes;
     private long aversions;
+    private long longPaths;
 
     /**
      * @param zxid of the source before the first walk
@@ -82,7 +84,7 @@ final class TreeWalk {
             visit(List.of(new Place(ZnodePaths.QUOTAS + chroot, ZnodePaths.QUOTAS)));
         }
         obstacles.check();
-        return new Totals(znodes, bytes, aversions);
+        return new Totals(znodes, bytes, aversions, longPaths);
     }
 
     private boolean exists(String path) throws IOException {
@@ -154,6 +156,7 @@ final class TreeWalk {
             throw TreeImport.changed("at " + place.from);
         }
         znodes++;
+        longPaths += ZnodePaths.isLong(place.to) ? 1 : 0;
         bytes += obstacle == null ? copy.sizeBytes() : 0;
         aversions += znode.aversion();
         return new Found(place, znode);

@@ -216,6 +216,7 @@ final class NaiveTree {
             assertThat(znode).as(path).isNotNull();
             List<String> names = new ArrayList<>();
             table.children(path, name -> names.add(name.utf8()));
+            names.sort(null);
             assertThat(Arrays.asList(statOf(znode), table.data(path, znode), names))
                     .as(path)
                     .isEqualTo(Arrays.asList(stat(path), entry.data, children(path)));

@@ -91,36 +91,43 @@ class ServerTest {
     }
 
     @Test
-    void containersGoOneAfterTheOtherWhenTheyHaveStayedEmpty() {
-        ann.create("/locks", TestClient.CONTAINER);
-        ann.create("/locks/a", TestClient.CONTAINER);
-        ann.create("/unused", TestClient.CONTAINER);
-        for (int i = 0; i < 5; i++) {
-            ann.delete(ann.create("/locks/a/n", TestClient.EPHEMERAL));
-            cluster.time().advance(Duration.ofMillis(300));
-        }
+    void aLongPathHasWatchesChildrenAndEphemeralZnodes() {
+        String name = "ä".repeat(2_100);
+        ann.create("/providers", TestClient.PERSISTENT);
+        ann.ask(Types.GET_CHILDREN, TestClient.read("/providers", true));
+        ann.ask(Types.EXISTS, TestClient.read("/providers/" + name, true));
+        TestClient bob = port.connect();
 
-        cluster.time().advance(Duration.ofSeconds(4));
+        bob.create("/providers/" + name, TestClient.EPHEMERAL);
 
-        assertThat(ann.stat("/locks")).isNull();
-        assertThat(ann.stat("/unused")).isNotNull();
-        assertThat(cluster.await(cluster.node(1).coordination().kv().get("/_zookeeper/empty/locks/a")))
-                .isEmpty();
+        assertThat(ann.ask(Types.GET_CHILDREN, TestClient.read("/providers", false))
+                        .body()
+                        .texts())
+                .containsExactly(name);
+        assertThat(ann.events()).containsExactly("created /providers/" + name, "children /providers");
+        assertThat(bob.ask(Types.GET_EPHEMERALS, out -> out.text("/")).body().texts())
+                .containsExactly("/providers/" + name);
+        bob.ask(Types.CLOSE_SESSION, out -> {});
+        assertThat(ann.stat("/providers").children()).isZero();
     }
 
-    /** Curator's tests of its locks wait so long for the containers to go. */
     @Test
-    void theContainersOfALockThatWasBusyAreGoneWithinTwoSeconds() {
-        ann.create("/locks", TestClient.CONTAINER);
-        ann.create("/locks/a", TestClient.CONTAINER);
-        ann.create("/locks/a/leases", TestClient.CONTAINER);
-        for (int i = 0; i < 2; i++) {
-            ann.delete(ann.create("/locks/a/leases/n", TestClient.EPHEMERAL));
+    void aPathMayFillARequest() {
+        String path = "/" + "x".repeat(1_048_000);
+
+        assertThat(ann.create(path, TestClient.SEQUENTIAL)).isEqualTo(path + "0000000000");
+        assertThat(ann.delete(path + "0000000000")).isZero();
+    }
+
+    @Test
+    void aConnectionShowsThirtyPasswordsAndNoMore() {
+        for (int i = 1; i <= 31; i++) {
+            String password = "user" + i + ":secret";
+            assertThat(ann.ask(Types.AUTH, out -> out.i4(0).text("digest").text(password))
+                            .error())
+                    .as(password)
+                    .isEqualTo(i <= 30 ? 0 : ZnodeError.AUTH_FAILED.code());
         }
-
-        cluster.time().advance(Duration.ofMillis(1_800));
-
-        assertThat(ann.stat("/locks")).isNull();
     }
 
     @Test
@@ -143,29 +150,6 @@ class ServerTest {
         assertThat(refused).isBetween(15, 30);
         assertThat(bob.stat("/").children()).isEqualTo(1 + 120 - refused);
         assertThat(bob.delete("/data0")).isZero();
-    }
-
-    @Test
-    void aContainerThatHasJustGoneComesBackForAContainerBelowIt() {
-        ann.create("/locks", TestClient.CONTAINER);
-        ann.create("/locks/a", TestClient.CONTAINER);
-        ann.delete(ann.create("/locks/a/n", TestClient.EPHEMERAL));
-        cluster.time().advance(Duration.ofSeconds(2));
-        assertThat(ann.ask(Types.CREATE, TestClient.creation("/locks/a/n", "", TestClient.EPHEMERAL))
-                        .error())
-                .isEqualTo(-101);
-
-        ann.create("/locks/a/leases", TestClient.CONTAINER);
-
-        assertThat(ann.stat("/locks").children()).isOne();
-        ann.delete("/locks/a/leases");
-        for (int i = 0; i < 5; i++) {
-            cluster.time().advance(Duration.ofSeconds(3));
-            ann.sync();
-        }
-        assertThat(ann.ask(Types.CREATE, TestClient.creation("/locks/a", "", TestClient.CONTAINER))
-                        .error())
-                .isEqualTo(-101);
     }
 
     private void fillStore() {
@@ -318,7 +302,7 @@ class ServerTest {
         assertThat(ann.ask(Types.SET_DATA, out -> out.text("/").i4(1_000)).error())
                 .isEqualTo(-5);
         assertThat(ann.ask(Types.GET_DATA, out -> out.i4(-1)).error()).isEqualTo(-5);
-        for (String path : List.of("a", "/zookeeper/", "/.", "/..", "//a", "/\u0001", "/" + "x".repeat(4_000))) {
+        for (String path : List.of("a", "/zookeeper/", "/.", "/..", "//a", "/\u0001")) {
             assertThat(ann.ask(Types.CREATE, TestClient.creation(path, "", 0)).error())
                     .as(path)
                     .isEqualTo(-8);

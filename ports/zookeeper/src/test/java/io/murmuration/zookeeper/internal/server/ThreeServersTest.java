@@ -124,16 +124,30 @@ class ThreeServersTest {
     @Test
     void anEventWaitsForARenewalSinceItsClientReliesOnItsSessionAfterIt() {
         ann.ask(Types.ADD_WATCH, out -> out.text("/").i4(1));
-        cluster.time().advance(Duration.ofMillis(3_200));
-        followers.get(1).connect().create("/a", TestClient.PERSISTENT);
-        cluster.time().advance(Duration.ofSeconds(5));
-        followers.get(1).connect().create("/b", TestClient.PERSISTENT);
-        cluster.time().advance(Duration.ofMillis(500));
-        assertThat(ann.events()).containsExactly("created /a");
+        TestClient bob = followers.get(1).connect();
+        ann.create("/lock", TestClient.EPHEMERAL);
+        cluster.time().advance(Duration.ofSeconds(8));
 
-        ann.ask(Types.PING, out -> {});
+        bob.create("/a", TestClient.PERSISTENT);
+        cluster.time().advance(Duration.ofMillis(200));
 
-        assertThat(ann.events()).containsExactly("created /a", "created /b");
+        assertThat(ann.events()).as("without a ping").endsWith("created /a");
+        cluster.time().advance(Duration.ofSeconds(7));
+        assertThat(bob.stat("/lock")).as("two thirds of the time-out later").isNotNull();
+    }
+
+    @Test
+    void eventsKeepTheSessionOfASilentClientForLessThanTwoTimeOuts() {
+        ann.create("/lock", TestClient.EPHEMERAL);
+        ann.ask(Types.ADD_WATCH, out -> out.text("/").i4(1));
+        TestClient bob = followers.get(1).connect();
+
+        for (int i = 0; i < 40; i++) {
+            bob.create("/n", TestClient.SEQUENTIAL);
+            cluster.time().advance(Duration.ofMillis(500));
+        }
+
+        assertThat(bob.stat("/lock")).isNull();
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.murmuration.consensus.znode.ZnodeCodec;
 import io.murmuration.consensus.znode.ZnodeListener;
 import io.murmuration.consensus.znode.ZnodeListener.Change;
 import io.murmuration.consensus.znode.ZnodeOp;
-import io.murmuration.consensus.znode.ZnodePaths;
 import io.murmuration.consensus.znode.ZnodeRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,7 +33,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class TreeModelTest implements ZnodeListener {
     private static final long TENTH = 100_000_000;
-    private static final List<String> PATHS = List.of("/a", "/a", "/b", "/a/a", "/a/b", "/a/a/a", "/a-b", "/b/ä");
+    private static final String LONG = "/b/" + "ä".repeat(2_000);
+    private static final List<String> PATHS =
+            List.of("/a", "/a", "/b", "/a/a", "/a/b", "/a/a/a", "/a-b", "/b/ä", LONG, LONG + "/a", LONG + "/a/a");
 
     private final List<Long> sessions = new ArrayList<>();
     private final List<NaiveTree.Event> events = new ArrayList<>();
@@ -43,7 +44,6 @@ class TreeModelTest implements ZnodeListener {
     private final Map<Long, Long> millis = new HashMap<>(Map.of(0L, 0L));
 
     private SplittableRandom random;
-    private final List<String> deletedContainers = new ArrayList<>();
     private Store store = new Store(sessions::contains);
     private NaiveTree tree = NaiveTree.planted();
     private Outcome outcome;
@@ -136,7 +136,7 @@ class TreeModelTest implements ZnodeListener {
         Bytes data = random.nextInt(4) == 0 ? null : Bytes.of("x".repeat(random.nextInt(3)));
         int version = random.nextBoolean() ? -1 : random.nextInt(3);
         return switch (random.nextInt(12)) {
-            case 0, 1, 2 -> new ZnodeOp.Create(path, data, AccessList.OPEN, kind(path), false);
+            case 0, 1, 2 -> new ZnodeOp.Create(path, data, AccessList.OPEN, any(List.of(ZnodeOp.Kind.values())), false);
             case 3 -> new ZnodeOp.Create(path, data, AccessList.OPEN, ZnodeOp.Kind.EPHEMERAL, true);
             case 4, 5, 6 -> new ZnodeOp.Delete(path, version);
             case 7, 8 -> new ZnodeOp.SetData(path, data, version);
@@ -146,26 +146,28 @@ class TreeModelTest implements ZnodeListener {
         };
     }
 
-    /** The naive tree brings no deleted container back: {@link ServerTest} shows that. */
-    private ZnodeOp.Kind kind(String path) {
-        ZnodeOp.Kind kind = any(List.of(ZnodeOp.Kind.values()));
-        boolean bringsBack = kind == ZnodeOp.Kind.CONTAINER && deletedContainers.contains(ZnodePaths.parentOf(path));
-        return bringsBack ? ZnodeOp.Kind.PERSISTENT : kind;
-    }
-
     private <T> T any(List<T> all) {
         return all.get(random.nextInt(all.size()));
     }
 
     private void end(List<Long> ended) {
-        NaiveTree.Done done = without(ended);
+        long zxid = store.revision() + 1;
+        sessions.removeAll(ended);
         store.sessionsEnded(at(), ended.stream().mapToLong(each -> each).toArray());
-        become(done);
+        becomeWithout(ended, zxid);
     }
 
-    private NaiveTree.Done without(List<Long> ended) {
-        sessions.removeAll(ended);
-        return tree.without(tree.ephemerals(Set.copyOf(ended)), store.revision() + 1);
+    /** The znodes of a session go in any order, as in ZooKeeper. */
+    private void becomeWithout(List<Long> ended, long zxid) {
+        assertThat(gone()).containsExactlyInAnyOrderElementsOf(tree.ephemerals(Set.copyOf(ended)));
+        become(tree.without(gone(), zxid));
+    }
+
+    private List<String> gone() {
+        return events.stream()
+                .filter(each -> each.change() == Change.DELETED)
+                .map(NaiveTree.Event::path)
+                .toList();
     }
 
     private void restore(Chunks snapshot) {
@@ -177,35 +179,31 @@ class TreeModelTest implements ZnodeListener {
     private void beginAnew() {
         long before = store.revision();
         long[] ended = sessions.stream().mapToLong(each -> each).toArray();
-        NaiveTree.Done done = without(List.copyOf(sessions));
+        List<Long> all = List.copyOf(sessions);
+        sessions.clear();
         // With a complete state and no time-outs the tree is open at once.
         RevisionContinuation continuation = new RevisionContinuation(before + 1_000, true);
         restore(store.beginAnew(at(), ended, session -> 0, continuation).content());
-        become(done);
+        becomeWithout(all, before + 1);
         assertThat(store.znodes().zxid()).isGreaterThan(before);
     }
 
     private void elapse() {
-        tenths++;
+        tenths += 50;
         if (store.dueNanos() > tenths * TENTH) {
             return;
         }
         store.elapsed(at());
-        List<String> gone = events.stream()
-                .filter(each -> each.change() == Change.DELETED)
-                .map(NaiveTree.Event::path)
-                .toList();
+        List<String> gone = gone();
         assertThat(gone).allMatch(tree::isLeftEmpty);
-        deletedContainers.addAll(gone);
         become(tree.without(gone, store.revision()));
     }
 
-    /** Three containers may be inside each other, and each takes up to 1.2 seconds. */
+    /** Four containers may be inside each other, and each takes 13 steps of five seconds. */
     private void waitForContainers() {
-        IntStream.range(0, 40).forEach(each -> elapse());
+        IntStream.range(0, 4 * 13).forEach(each -> elapse());
         assertThat(tree.paths()).noneMatch(tree::isLeftEmpty);
-        IntStream.range(0, 110).forEach(each -> elapse());
+        IntStream.range(0, 13).forEach(each -> elapse());
         assertThat(store.dueNanos()).isEqualTo(Long.MAX_VALUE);
-        deletedContainers.clear();
     }
 }
