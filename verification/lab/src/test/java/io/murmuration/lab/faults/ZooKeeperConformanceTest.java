@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("zookeeper")
 class ZooKeeperConformanceTest {
 
-    private static final String CASES = "cli,kazoo,curator,published,kafka,hbase";
+    private static final String CASES = "cli,kazoo,curator,published,dubbo,kafka,hbase";
 
     /** They run one by one: together they come near the four minutes that the script allows. */
     private static final List<String> PUBLISHED =
