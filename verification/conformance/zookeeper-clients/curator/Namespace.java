@@ -2,7 +2,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 
-/** A namespace is a container that Curator makes once. It outlasts a short time without children. */
+/** A namespace is a container that Curator makes once. It outlasts seconds without children. */
 final class Namespace implements Kit.Case {
     @Override
     public void run(Kit kit) throws Exception {

@@ -17,7 +17,7 @@ import org.apache.dubbo.rpc.RpcException;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
-/** A provider and a consumer of Dubbo. The only provider stops, and another starts; then that one is killed. */
+/** A provider and a consumer of Dubbo. The only provider is replaced, and the next one killed. */
 public final class Main {
     public interface Orders {
         String servedBy();
@@ -71,7 +71,8 @@ public final class Main {
     }
 
     private static Process provider(Checks checks, String name) throws Exception {
-        List<String> options = List.of("-Duser.home=" + checks.folder.resolve(name), "-Ddubbo.application.logger=slf4j");
+        List<String> options =
+                List.of("-Duser.home=" + checks.folder.resolve(name), "-Ddubbo.application.logger=slf4j");
         String port = Integer.toString(Checks.freePort());
         return checks.start(name, options, "Main$Provider", checks.servers, checks.root, name, port);
     }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -60,10 +61,15 @@ public final class ZnodeTable {
      * Takes no clients before this log time. A client whose node has vanished relies on its locks
      * for its time-out. These may be newer than a restored state, so keeping its ephemeral znodes
      * would not be enough.
+     *
+     * @param unknownSince the log time from which it waits for sessions whose time-out it does not
+     *     know; empty if it knows them all. A port that allows longer ones prolongs that wait
      */
-    public void close(long untilLogNanos) {
+    public void close(long untilLogNanos, OptionalLong unknownSince) {
         opensNanos = untilLogNanos;
-        keys.put(ZnodeKeys.CLOSED, new Output(Long.BYTES).i8(opensNanos).toValue(), 0);
+        Output value = new Output(2 * Long.BYTES).i8(opensNanos);
+        unknownSince.ifPresent(value::i8);
+        keys.put(ZnodeKeys.CLOSED, value.toValue(), 0);
     }
 
     /** Takes clients again. */
@@ -85,17 +91,17 @@ public final class ZnodeTable {
                 : ByteBuffer.wrap(longest.value().toArray()).getInt();
     }
 
-    /** A closed tree waits longer: the former cluster may have got the setting after a backup. */
     void allow(int timeoutMillis) {
-        long more = (long) timeoutMillis - longestTimeoutMillis();
-        if (more > 0) {
-            keys.put(
-                    ZnodeKeys.LONGEST_TIMEOUT,
-                    new Output(Integer.BYTES).i4(timeoutMillis).toValue(),
-                    0);
-            if (isClosed()) {
-                close(opensNanos + more * 1_000_000);
-            }
+        if (timeoutMillis <= longestTimeoutMillis()) {
+            return;
+        }
+        Bytes longest = new Output(Integer.BYTES).i4(timeoutMillis).toValue();
+        keys.put(ZnodeKeys.LONGEST_TIMEOUT, longest, 0);
+        // The former cluster may have got the same setting after its backup.
+        KeyValue closed = keys.get(ZnodeKeys.CLOSED);
+        if (closed != null && closed.value().size() > Long.BYTES) {
+            long since = ByteBuffer.wrap(closed.value().toArray()).getLong(Long.BYTES);
+            close(Math.max(opensNanos, since + timeoutMillis * 1_000_000L), OptionalLong.of(since));
         }
     }
 

@@ -12,6 +12,7 @@ import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.machine.QuietTimes.Kind;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * The quiet times of a store that follows another one: until when it grants nothing of a kind. Each
@@ -81,23 +82,26 @@ final class Quiet {
             // A lock keeps a delay of its own, but the key of a lease leaves nothing behind.
             times = coversAll ? held.max(succession.quiet()) : times.max(QuietTimes.of(Kind.ETCD, held.etcd()));
         }
-        if (!succession.complete()
+        boolean hasUnknown = !succession.complete()
                 && succession.quiet().zookeeper() == 0
-                && store.znodes().isUsed()) {
+                && store.znodes().isUsed();
+        if (hasUnknown) {
             times = times.max(QuietTimes.of(Kind.ZOOKEEPER, store.znodes().longestTimeoutMillis()));
         }
         for (Kind kind : Kind.values()) {
             long until = at.logNanos() + Math.min(times.millis(kind), LONGEST_MILLIS) * MILLI;
             if (until > at.logNanos() && until >= untilNanos(kind)) {
-                close(kind, until, at);
+                // Without coversAll, replicas of milestone 4 may have to get the same state.
+                close(kind, until, at, hasUnknown && coversAll);
             }
         }
         return coversAll;
     }
 
-    private void close(Kind kind, long until, Applied at) {
+    private void close(Kind kind, long until, Applied at, boolean mayGrow) {
         switch (kind) {
-            case ZOOKEEPER -> store.znodes().close(until);
+            case ZOOKEEPER ->
+                store.znodes().close(until, mayGrow ? OptionalLong.of(at.logNanos()) : OptionalLong.empty());
             case CONSUL -> store.consul().close(until);
             default -> store.locks().close(queueOf(kind), until, at);
         }

@@ -190,4 +190,15 @@ class StoreTreeLimitsTest {
         apply(allow(600_000));
         assertThat(store.znodes().closedUntil()).isEqualTo(600_000 * MILLI);
     }
+
+    @Test
+    void aTreeFromAFinalBackupWaitsOnlyForItsSessions() {
+        RevisionContinuation continued = new RevisionContinuation(Stores.NOON, true, QuietTimes.LEAST);
+        restore(store.beginAnew(at(), new long[] {SESSION}, session -> 4_000 * MILLI, continued)
+                .content());
+
+        apply(allow(300_000));
+
+        assertThat(store.znodes().closedUntil()).isEqualTo(4_000 * MILLI);
+    }
 }

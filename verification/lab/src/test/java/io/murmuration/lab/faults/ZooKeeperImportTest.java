@@ -93,7 +93,7 @@ class ZooKeeperImportTest {
             }
             TreeImport.run(source, "/k", new Noting(paths, FeatureLevel.TREE));
             create(source, "/k/" + "x".repeat(4_200), null, 0);
-            assertRefused(new Noting(paths, FeatureLevel.TREE), "longer than 4,000 bytes (1). These need feature level");
+            assertRefused(new Noting(paths, FeatureLevel.TREE), "4,000 bytes (1). These need feature level 16");
         }
         assertThat(paths).containsExactly("/", "/a", "/zookeeper/quota", "/zookeeper/quota/a");
     }
