@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   /_zookeeper/data/app/config      the data of /app/config
  *   /_zookeeper/nodes/app//config    its other fields: see {@link Znode}
- *   /_zookeeper/paths/ALIAS          a path that does not fit a key: see {@link LongPaths}
+ *   /_zookeeper/paths/ALIAS          a path that does not fit a key: see {@code LongPaths}
  *   /_zookeeper/empty/app            when the container /app is looked at
  *   /_zookeeper/deleted/app          the access list of that container, for a while after its end
  *   /_zookeeper/sessions/1a2b        the connection of a session, and the hash of its password
