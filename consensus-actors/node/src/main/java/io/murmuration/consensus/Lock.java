@@ -73,7 +73,8 @@ public final class Lock {
     /**
      * Returns this lock with a delay: if the holder's session ends while it holds the lock, nobody
      * can acquire it for so long. This is for resources that cannot check tokens. It does not apply
-     * to a release.
+     * to a release. If an owner acquires the lock several times, the longest delay counts until its
+     * last release.
      */
     public Lock withDelay(Duration changed) {
         return new Lock(client, session, owner, request, new Options(changed, options.failsOnDeadlock()));

@@ -13,7 +13,8 @@ import java.util.List;
  * @param limit total permits of the semaphore, the same in every request for it; else 0
  * @param session or lease that the request is bound to, while it waits and while it holds
  * @param owner who requests within the session, at most 64 bytes. A further request of the same
- *     owner is granted at once if it holds the lock (reentrant)
+ *     owner is granted at once if it holds the lock (reentrant). The longer delay then counts, a
+ *     value replaces the earlier one, and another hold limit is refused
  * @param node name shown to people, at most 256 bytes
  * @param priority of a candidate, 0 to 255, the highest first; 0 for a lock
  * @param value of a candidate, visible to all who watch the election, at most 64 KiB; empty for a

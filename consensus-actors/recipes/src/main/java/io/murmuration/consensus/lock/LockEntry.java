@@ -108,14 +108,19 @@ public record LockEntry(
     }
 
     LockEntry withCount(int newCount) {
-        return with(newCount, value);
+        return with(newCount, delayNanos, value);
     }
 
     LockEntry withValue(Bytes newValue) {
-        return with(count, newValue);
+        return with(count, delayNanos, newValue);
     }
 
-    private LockEntry with(int newCount, Bytes newValue) {
+    /** Returns this request with the longer of both delays, and with the value of the other. */
+    LockEntry withOptionsOf(Acquire again) {
+        return with(count, Math.max(delayNanos, again.delayNanos()), again.value().isEmpty() ? value : again.value());
+    }
+
+    private LockEntry with(int newCount, long newDelayNanos, Bytes newValue) {
         return new LockEntry(
                 space,
                 names,
@@ -133,7 +138,7 @@ public record LockEntry(
                 sinceLogNanos,
                 sinceWallMillis,
                 holdNanos,
-                delayNanos,
+                newDelayNanos,
                 newValue);
     }
 

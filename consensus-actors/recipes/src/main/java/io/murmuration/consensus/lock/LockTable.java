@@ -13,6 +13,7 @@ import io.murmuration.consensus.api.Proclaim;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.Release;
 import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Holding;
 import io.murmuration.consensus.machine.KeyStore;
 import java.util.ArrayList;
@@ -189,8 +190,26 @@ public final class LockTable {
             return notGranted(at);
         }
         LockValidation.require(mine.count() < MAX_TIMES, "the owner has asked " + MAX_TIMES + " times: give some back");
-        setAll(mine.withCount(mine.count() + 1));
+        LockEntry again = at.level() < FeatureLevel.REPEATED_OPTIONS ? mine : withOptions(mine, request);
+        setAll(again.withCount(mine.count() + 1));
         return changed(at, mine, mine.count() + 1);
+    }
+
+    /** A hold limit cannot change: the owner relies on the first one, and others may too. */
+    private LockEntry withOptions(LockEntry mine, Acquire request) {
+        if (request.holdNanos() != 0 && request.holdNanos() != mine.holdNanos()) {
+            throw new CoordinationException(
+                    Outcome.NOT_DONE,
+                    Reason.HELD_OTHERWISE,
+                    "the owner has asked for '" + String.join("' and '", mine.names())
+                            + "' with another hold limit: give that back first, or ask as another owner",
+                    mine.token());
+        }
+        LockEntry again = mine.withOptionsOf(request);
+        if (again.value().size() > mine.value().size()) {
+            store.reserve(0, again.value().size() - mine.value().size());
+        }
+        return again;
     }
 
     /** Checks that the request can join this queue; says whether it can be granted at once. */

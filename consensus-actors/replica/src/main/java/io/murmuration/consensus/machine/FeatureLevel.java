@@ -106,6 +106,12 @@ public final class FeatureLevel {
      */
     public static final int TREE_LIMITS = 16;
 
+    /** The options of a repeated request for a lock take effect, or are refused. */
+    public static final int REPEATED_OPTIONS = 16;
+
+    /** A command reads the toolkit's keys and the copies of sites by the rights of a query. */
+    public static final int RESERVED_READS = 16;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = ARBITER;
 

@@ -81,6 +81,7 @@ class LockModelTest {
         if (mine != null) {
             boolean counted = mine.token != 0 || request.waits();
             mine.count += counted ? 1 : 0;
+            mine.delayNanos = Math.max(mine.delayNanos, counted ? request.delayNanos() : 0);
             assertThat(grant.count()).isEqualTo(counted ? mine.count : 0);
         } else {
             boolean free = wish.names.stream().allMatch(name -> naive.isFree(name, wish));

@@ -16,7 +16,7 @@ final class NaiveQueues {
         final int permits;
         final long session;
         final String owner;
-        final long delayNanos;
+        long delayNanos;
         final long holdNanos;
         int count = 1;
         long token;

@@ -20,12 +20,14 @@ final class NaiveTrees {
         int count = 1;
         long token;
         long grantedNanos;
+        long delayNanos;
 
         Wish(Acquire request, long ticket) {
             this.request = request;
             this.name = request.names().get(0);
             this.ticket = ticket;
             this.place = ticket;
+            this.delayNanos = request.delayNanos();
         }
 
         boolean hasOwnerOf(Wish other) {
@@ -95,8 +97,8 @@ final class NaiveTrees {
 
     void endSession(long session, long logNanos) {
         for (Wish wish : wishes) {
-            if (wish.request.session() == session && wish.token != 0 && wish.request.delayNanos() > 0) {
-                delays.add(new Delay(wish, logNanos + wish.request.delayNanos()));
+            if (wish.request.session() == session && wish.token != 0 && wish.delayNanos > 0) {
+                delays.add(new Delay(wish, logNanos + wish.delayNanos));
             }
         }
         wishes.removeIf(wish -> wish.request.session() == session);

@@ -15,6 +15,7 @@ import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.lock.LockMessages;
 import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ final class Queues {
     final TreeSet<Long> live = new TreeSet<>(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L));
     Store store = new Store(live::contains);
     long logNanos = 1_000;
+    int level = FeatureLevel.NEWEST;
 
     byte[] apply(byte[] command) {
         Applied at = at();
@@ -42,7 +44,7 @@ final class Queues {
     }
 
     private Applied at() {
-        return new Applied(1, logNanos, 7, 0);
+        return new Applied(1, logNanos, 7, 0, level);
     }
 
     Grant ask(Acquire request) {

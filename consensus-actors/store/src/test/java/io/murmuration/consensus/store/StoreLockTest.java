@@ -340,6 +340,39 @@ class StoreLockTest {
         assertRefused(() -> queues.all(1, "a", "b"), Reason.HELD_OTHERWISE, "'b'");
     }
 
+    @Test
+    void theLongestDelayOfAnOwnerCountsFromLevel16On() {
+        for (int level : List.of(15, 16)) {
+            queues.level = level;
+            String name = "lock" + level;
+            Acquire request = Acquire.exclusive(name, level - 14, Queues.ME);
+            List.of(5L, 100L, 0L).forEach(delay -> queues.ask(request.delayedBy(delay)));
+            queues.release(name, request.session(), 0);
+            queues.lock(name, 3);
+            queues.end(request.session());
+
+            queues.pass(99);
+            assertThat(queues.holders(name)).hasSize(level == 15 ? 1 : 0);
+            queues.pass(1);
+            assertThat(queues.holders(name)).containsExactly(3L);
+        }
+    }
+
+    @Test
+    void aRepeatedRequestChangesItsValueAndIsRefusedWithAnotherHoldLimit() {
+        queues.stand("boss", 0, 1);
+        queues.ask(Acquire.candidate("boss", 0, Bytes.of("new"), 1, Queues.ME));
+        queues.ask(Acquire.candidate("boss", 0, Bytes.EMPTY, 1, Queues.ME));
+        assertThat(queues.requests(LockSpace.ELECTIONS, "boss"))
+                .extracting(LockEntry::value)
+                .containsExactly(Bytes.of("new"));
+
+        Acquire permit = Acquire.permits("pool", 1, 3, 1, Queues.ME);
+        queues.ask(permit.heldFor(10));
+        assertRefused(() -> queues.ask(permit.heldFor(20)), Reason.HELD_OTHERWISE, "another hold limit");
+        assertThat(queues.ask(permit.heldFor(10)).count()).isEqualTo(2);
+    }
+
     private void assertRefused(ThrowingCallable request, Reason reason, String words) {
         long hash = queues.store.hash();
         CoordinationException refused = Stores.refused(request);

@@ -126,9 +126,13 @@ class TreeLockModelTest {
             if (model.isFree(wish) || request.waits()) {
                 model.wishes.add(wish);
             }
-        } else if (mine.request.mode() == request.mode()) {
+        } else if (mine.request.mode() == request.mode() && mine.token == 0 && !request.waits()) {
+            assertEquals(0, queues.ask(request).count());
+        } else if (mine.request.mode() == request.mode()
+                && (request.holdNanos() == 0 || request.holdNanos() == mine.request.holdNanos())) {
             queues.ask(request);
-            mine.count += mine.token != 0 || request.waits() ? 1 : 0;
+            mine.count++;
+            mine.delayNanos = Math.max(mine.delayNanos, request.delayNanos());
         } else {
             assertEquals(
                     Reason.HELD_OTHERWISE,
