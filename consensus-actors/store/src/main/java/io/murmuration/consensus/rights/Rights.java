@@ -16,14 +16,11 @@ import org.jspecify.annotations.Nullable;
  * take the locks of others. So some ranges are separate: a permission counts there only if it lies
  * within them as a whole. For writes these are the toolkit's own keys, for reads those of
  * administration.
+ *
+ * <p>The keys below {@code /_} are read by a right to all keys, or by one that lies among them. A
+ * right to {@code /} reads ranges that span them, and the store leaves them out.
  */
 public final class Rights {
-
-    /** Allows everything. */
-    public static final Rights ALL = new Rights(List.of(), true);
-
-    /** Allows nothing. */
-    public static final Rights NONE = new Rights(List.of(), false);
 
     /**
      * Locks, elections, configuration and the like. A delete of a wide range leaves them out, so it
@@ -35,15 +32,33 @@ public final class Rights {
     private static final List<KeyRange> SEPARATE_WRITES = List.of(RECIPES, KeyRange.prefix(Bytes.of("murmuration/")));
 
     /** Administration, and users and roles. */
-    private static final List<KeyRange> SEPARATE_READS = List.of(KeyRange.prefix(Bytes.of("/_a")));
+    private static final KeyRange ADMINISTRATION = KeyRange.prefix(Bytes.of("/_a"));
+
+    private static final List<KeyRange> SEPARATE_READS = List.of(ADMINISTRATION);
+    private static final List<KeyRange> SEPARATE_SHOWN = List.of(ADMINISTRATION, RECIPES);
+
+    /** All keys that can exist. Clients of etcd name them so. */
+    private static final KeyRange EVERY_KEY = new KeyRange(Bytes.wrap(new byte[1]), null);
+
+    /** Allows everything. */
+    public static final Rights ALL = new Rights(List.of(), true);
+
+    /** Allows nothing. */
+    public static final Rights NONE = new Rights(List.of(), false);
 
     private final boolean all;
     private final List<KeyRange> reads;
+
+    /** The same without the toolkit's keys that permissions only span. */
+    private final List<KeyRange> shown;
+
     private final List<KeyRange> writes;
 
     private Rights(List<Permission> permissions, boolean all) {
         this.all = all;
-        reads = merged(permissions.stream().filter(Permission::read).toList(), SEPARATE_READS);
+        List<Permission> reading = permissions.stream().filter(Permission::read).toList();
+        reads = merged(reading, SEPARATE_READS);
+        shown = covers(reads, EVERY_KEY, SEPARATE_READS) ? reads : merged(reading, SEPARATE_SHOWN);
         writes = merged(permissions.stream().filter(Permission::write).toList(), SEPARATE_WRITES);
     }
 
@@ -82,12 +97,12 @@ public final class Rights {
         return one == null || other == null ? null : one.compareTo(other) > 0 ? one : other;
     }
 
-    /** Returns the range itself if it lies in a separate one, else its parts beside those. */
+    /** Returns the parts of a range beside the separate ones, up to the first that it lies in. */
     private static List<KeyRange> pieces(KeyRange range, List<KeyRange> separate) {
         List<KeyRange> pieces = List.of(range);
         for (KeyRange each : separate) {
             if (isWithin(each, range)) {
-                return List.of(range);
+                return pieces;
             }
             List<KeyRange> rest = new ArrayList<>();
             pieces.forEach(piece -> rest.addAll(without(each, piece)));
@@ -126,8 +141,18 @@ public final class Rights {
         return !all && reads.isEmpty() && writes.isEmpty();
     }
 
-    /** Says whether the user may read all of these keys. */
+    /** Says whether the user may read this range. See {@link #seesAll} for what it gets. */
     public boolean mayRead(KeyRange wanted) {
+        return RECIPES.contains(wanted.from()) ? seesAll(wanted) : spans(wanted);
+    }
+
+    /** Says whether the user gets all keys of a range, also those of the toolkit. */
+    public boolean seesAll(KeyRange wanted) {
+        return covers(shown, wanted, SEPARATE_READS);
+    }
+
+    /** Says whether the user's permissions to read span a range, whatever keys it has. */
+    boolean spans(KeyRange wanted) {
         return covers(reads, wanted, SEPARATE_READS);
     }
 

@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Permission;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.znode.ZnodeKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +62,7 @@ public final class RightsTable {
     /** Returns why the caller may not connect to ZooKeeper's port; null if it may. */
     public @Nullable String refusalOfZooKeeper(Caller caller) {
         Rights rights = rightsOf(caller);
-        return rights.mayRead(ZOOKEEPER) && rights.mayWrite(ZOOKEEPER)
+        return rights.spans(ZOOKEEPER) && rights.mayWrite(ZOOKEEPER)
                 ? null
                 : caller + " has no role with the right zookeeper: see murmuration role grant ROLE zookeeper";
     }
@@ -74,6 +75,11 @@ public final class RightsTable {
     /** Returns why the caller may not read these keys; null if it may. */
     public @Nullable String refusalOfRead(Caller caller, KeyRange range) {
         return rightsOf(caller).mayRead(range) ? null : refusal(caller, "read", range);
+    }
+
+    /** Does the same by the rule for commands below {@link FeatureLevel#RESERVED_READS}. */
+    public @Nullable String formerRefusalOfRead(Caller caller, KeyRange range) {
+        return rightsOf(caller).spans(range) ? null : refusal(caller, "read", range);
     }
 
     /** Returns why the caller may not set or delete these keys; null if it may. */
@@ -109,7 +115,7 @@ public final class RightsTable {
         return text.length() <= 80 ? text : text.substring(0, 80) + "...";
     }
 
-    private Rights rightsOf(Caller caller) {
+    public Rights rightsOf(Caller caller) {
         if (caller.isTrusted() || (!isEnabled && EtcdCallers.isWithoutKeys(caller))) {
             return Rights.ALL;
         }
@@ -210,7 +216,7 @@ public final class RightsTable {
             return null;
         }
         Rights rights = rightsOf(caller);
-        Predicate<KeyRange> may = writes ? rights::mayWrite : rights::mayRead;
+        Predicate<KeyRange> may = writes ? rights::mayWrite : rights::spans;
         KeyRange span =
                 new KeyRange(bound.first(), KeyRange.single(bound.last()).to());
         if (!Rights.touchesOwnKeys(span) && may.test(span)) {

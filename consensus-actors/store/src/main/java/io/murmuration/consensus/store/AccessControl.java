@@ -9,7 +9,9 @@ import io.murmuration.consensus.command.RequiredRights;
 import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.command.StoreFormat;
 import io.murmuration.consensus.machine.Access;
+import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.Audit;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.consensus.rights.EtcdCallers;
 import io.murmuration.consensus.rights.RightsTable;
@@ -18,6 +20,7 @@ import io.murmuration.consensus.znode.ZnodeKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,26 +53,52 @@ final class AccessControl implements Access {
      *
      * @throws CoordinationException with {@link Reason#PERMISSION_DENIED}
      */
-    void check(Caller caller, StoreCommand command) {
+    void check(Caller caller, StoreCommand command, int level) {
         if (rights.mayAll(caller)) {
             return;
         }
         String refusal = command instanceof ZnodeCommand
                 ? refusalOfTree(caller, "change")
-                : refusalOf(caller, command.needs(), true);
+                : refusalOf(caller, command.needs(), true, range -> refusalInCommand(caller, range, level));
         if (refusal != null) {
             throw CoordinationException.refused(Reason.PERMISSION_DENIED, refusal);
         }
     }
 
+    /** A command is not refused for the tree, as replicas of older releases would apply it. */
+    private @Nullable String refusalInCommand(Caller caller, KeyRange range, int level) {
+        return level < FeatureLevel.RESERVED_READS
+                ? rights.formerRefusalOfRead(caller, range)
+                : refusalOfKeys(caller, range);
+    }
+
     /**
      * Says whether a caller sees the keys of ZooKeeper's tree. For all others they do not exist,
      * since a right to keys would pass by the access lists of the znodes.
-     *
-     * @param caller null = a node
      */
-    boolean showsTree(@Nullable Caller caller) {
-        return caller == null || rights.mayAll(caller);
+    private boolean showsTree(Caller caller) {
+        return rights.mayAll(caller);
+    }
+
+    private Sight sightOf(Caller caller) {
+        return showsTree(caller) ? Sight.ALL : new Sight(false, rights.rightsOf(caller));
+    }
+
+    /** Returns what the sender of a command sees. */
+    Sight sightOf(Applied at) {
+        Caller caller = at.caller();
+        if (caller == null || showsTree(caller)) {
+            return Sight.ALL;
+        }
+        return at.level() < FeatureLevel.RESERVED_READS ? Sight.WITHOUT_TREE : sightOf(caller);
+    }
+
+    /** Says whether a watch of this caller leaves a key out. */
+    boolean hides(Bytes key, Caller caller) {
+        if (!TxnValidation.RESERVED.contains(key) || rights.mayAll(caller)) {
+            return false;
+        }
+        return ZnodeKeys.isOurs(key) || refusalOfKeys(caller, KeyRange.single(key)) != null;
     }
 
     private static String refusalOfTree(Caller caller, String what) {
@@ -81,7 +110,8 @@ final class AccessControl implements Access {
         return rights.refusalOfZooKeeper(caller);
     }
 
-    private @Nullable String refusalOf(Caller caller, RequiredRights needs, boolean isCommand) {
+    private @Nullable String refusalOf(
+            Caller caller, RequiredRights needs, boolean isCommand, Function<KeyRange, @Nullable String> ofRead) {
         for (KeyRange range : needs.writes()) {
             String refusal = isFreeInEtcd(caller, range) ? null : rights.refusalOfWrite(caller, range);
             if (refusal != null) {
@@ -89,8 +119,7 @@ final class AccessControl implements Access {
             }
         }
         for (KeyRange range : needs.reads()) {
-            // A command is not refused for the tree, as replicas of older releases would apply it.
-            String refusal = isCommand ? rights.refusalOfRead(caller, range) : refusalOfRead(caller, range);
+            String refusal = ofRead.apply(range);
             if (refusal != null) {
                 return refusal;
             }
@@ -116,23 +145,23 @@ final class AccessControl implements Access {
 
     @Override
     public @Nullable String refusalOfRead(Caller caller, KeyRange range) {
+        String refusal = refusalOfKeys(caller, range);
+        return refusal == null && isInTree(range) && !showsTree(caller) ? refusalOfTree(caller, "read") : refusal;
+    }
+
+    private @Nullable String refusalOfKeys(Caller caller, KeyRange range) {
         String refusal = rights.refusalOfRead(caller, range);
-        if (refusal != null) {
-            return mayReadOfSite(caller, range) ? null : refusal;
-        }
-        return isInTree(range) && !showsTree(caller) ? refusalOfTree(caller, "read") : null;
+        return refusal == null || mayReadOfSite(caller, range) ? null : refusal;
     }
 
     /**
      * Who may read keys here may read their copies from linked sites, and who has a role may see
-     * how old the copies are. Not in commands, which replicas of older releases would refuse.
+     * how old the copies are.
      */
     private boolean mayReadOfSite(Caller caller, KeyRange range) {
-        if (EtcdCallers.isOfEtcd(caller)) {
-            return false;
-        }
         if (SiteCommand.isOfStates(range)) {
-            return rights.refusalOfOpening(caller) == null;
+            // Without keys, etcd's port lets everybody open sessions.
+            return !EtcdCallers.isWithoutKeys(caller) && rights.refusalOfOpening(caller) == null;
         }
         KeyRange original = SiteCommand.original(range);
         return original != null && !original.isEmpty() && rights.refusalOfRead(caller, original) == null;
@@ -164,7 +193,8 @@ final class AccessControl implements Access {
             return null; // all reads at etcd's port come this way: they are not read twice
         }
         try {
-            return refusalOf(caller, store.readQuery(question, false).needs().get(), false);
+            RequiredRights needs = store.readQuery(question, Sight.ALL).needs().get();
+            return refusalOf(caller, needs, false, range -> refusalOfRead(caller, range));
         } catch (CoordinationException unreadable) {
             return unreadable.getMessage();
         }
@@ -172,7 +202,7 @@ final class AccessControl implements Access {
 
     @Override
     public byte[] query(Caller caller, ByteBuffer question) {
-        return store.query(question, showsTree(caller));
+        return store.query(question, sightOf(caller));
     }
 
     @Override
@@ -208,7 +238,7 @@ final class AccessControl implements Access {
     @Override
     public Audit describeQuery(ByteBuffer question, String refusal) {
         try {
-            RequiredRights needs = store.readQuery(question, false).needs().get();
+            RequiredRights needs = store.readQuery(question, Sight.ALL).needs().get();
             return new Audit(needs.action(), shown(needs.reads(), needs.writes()), refusal, 0);
         } catch (CoordinationException unreadable) {
             return new Audit("unreadable query", "", refusal, 0);

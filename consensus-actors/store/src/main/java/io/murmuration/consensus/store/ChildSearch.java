@@ -21,16 +21,18 @@ final class ChildSearch {
     private final KeySpace keys;
     private final long asOf;
     private final Bytes top;
-    private final boolean showsTree;
+    private final Sight sight;
+    private final @Nullable KeyRange leftOut;
     private final Output out;
     private int entries;
     private int bytesLeft = Limits.ANSWER_BYTES;
 
-    private ChildSearch(KeySpace keys, long asOf, Bytes path, boolean showsTree, Output out) {
+    private ChildSearch(KeySpace keys, long asOf, Bytes path, Sight sight, Output out) {
         this.keys = keys;
         this.asOf = asOf;
         this.top = endsWithSlash(path) ? path : path.concat(BELOW);
-        this.showsTree = showsTree;
+        this.sight = sight;
+        this.leftOut = sight.leftOutOf(below(path));
         this.out = out;
     }
 
@@ -44,8 +46,8 @@ final class ChildSearch {
     }
 
     /** Writes whether some were left out, their number, and each child with its two flags. */
-    static void write(KeySpace keys, long asOf, Bytes path, boolean showsTree, Output out) {
-        ChildSearch search = new ChildSearch(keys, asOf, path, showsTree, out);
+    static void write(KeySpace keys, long asOf, Bytes path, Sight sight, Output out) {
+        ChildSearch search = new ChildSearch(keys, asOf, path, sight, out);
         int head = out.size();
         out.flag(false).i4(0);
         boolean more = search.run();
@@ -102,7 +104,11 @@ final class ChildSearch {
             found[0] = version.key();
             return false;
         });
-        return found[0] != null && !showsTree && ZnodeKeys.isOurs(found[0])
+        if (found[0] != null && leftOut != null && leftOut.contains(found[0])) {
+            KeyRange rest = new KeyRange(Objects.requireNonNull(leftOut.to()), range.to());
+            return rest.isEmpty() ? null : first(rest);
+        }
+        return found[0] != null && !sight.showsTree() && ZnodeKeys.isOurs(found[0])
                 ? first(new KeyRange(Objects.requireNonNull(ZnodeKeys.ALL.to()), range.to()))
                 : found[0];
     }

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 record EtcdStepCommand(EtcdStep step, Store store) implements StoreCommand {
 
     /** Returns the query that does the same, if it only reads. */
-    StoreQuery asQuery(boolean showsTree) {
+    StoreQuery asQuery(Sight sight) {
         Input.check(step.isReadOnly(), "a query changes keys");
-        return new StoreQuery(this::needs, answer -> EtcdStepPlan.write(step, store, showsTree, true, answer));
+        return new StoreQuery(this::needs, answer -> EtcdStepPlan.write(step, store, sight, true, answer));
     }
 
     @Override
@@ -139,13 +139,13 @@ record EtcdStepCommand(EtcdStep step, Store store) implements StoreCommand {
         } else {
             return 0;
         }
-        return Search.run(read, KeyView.withoutReserved(store.keys(), true), Limits.ANSWER_BYTES)
+        return Search.run(read, KeyView.withoutReserved(store.keys(), Sight.ALL), Limits.ANSWER_BYTES)
                 .bytes();
     }
 
     @Override
     public void apply(Applied at, Output answer) {
-        List<Op> changes = EtcdStepPlan.write(step, store, store.access().showsTree(at.caller()), false, answer);
+        List<Op> changes = EtcdStepPlan.write(step, store, store.access().sightOf(at), false, answer);
         store.quiet().checkBindings(at, changes);
         Transaction.run(true, changes, store.recipeKeys(), new Output(128)); // its results are known
     }

@@ -28,10 +28,10 @@ final class EtcdStepPlan {
     private final List<Op> changes = new ArrayList<>();
     private int bytesLeft = Limits.ANSWER_BYTES;
 
-    private EtcdStepPlan(Store store, boolean showsTree, boolean mayCut, Output out) {
+    private EtcdStepPlan(Store store, Sight sight, boolean mayCut, Output out) {
         this.store = store;
         this.keys = store.keys();
-        this.view = KeyView.withoutReserved(keys, showsTree);
+        this.view = KeyView.withoutReserved(keys, sight);
         this.mayCut = mayCut;
         this.out = out;
     }
@@ -42,8 +42,8 @@ final class EtcdStepPlan {
      * @param mayCut whether entries that do not fit are left out; else the step is rejected
      * @throws CoordinationException if it is rejected
      */
-    static List<Op> write(EtcdStep step, Store store, boolean showsTree, boolean mayCut, Output answer) {
-        EtcdStepPlan plan = new EtcdStepPlan(store, showsTree, mayCut, answer);
+    static List<Op> write(EtcdStep step, Store store, Sight sight, boolean mayCut, Output answer) {
+        EtcdStepPlan plan = new EtcdStepPlan(store, sight, mayCut, answer);
         int head = answer.size();
         answer.i4(0);
         plan.choose(step);

@@ -19,28 +19,30 @@ final class KeyView {
     /** Keys of the store, or one entry that is going to be put. */
     private record Part(KeyRange range, @Nullable Version entry) {}
 
-    /** What a view leaves out beside users and roles. */
-    record Hiding(boolean reserved, boolean tree) {}
+    /** What a view leaves out of a range, and whether it leaves out ZooKeeper's tree too. */
+    record Hiding(KeyRange keys, boolean tree) {}
 
     private final KeySpace keys;
-    private final Hiding hiding;
+    private final Sight sight;
+    private final boolean hidesReserved;
 
     /** Disjoint, by their first keys. Those without an entry are deletions. */
     private @Nullable TreeMap<Bytes, Part> planned;
 
-    private KeyView(KeySpace keys, Hiding hiding) {
+    private KeyView(KeySpace keys, Sight sight, boolean hidesReserved) {
         this.keys = keys;
-        this.hiding = hiding;
+        this.sight = sight;
+        this.hidesReserved = hidesReserved;
     }
 
-    /** Returns the view of all {@link VisibleKeys}, with or without those of ZooKeeper's tree. */
-    static KeyView of(KeySpace keys, boolean showsTree) {
-        return new KeyView(keys, new Hiding(false, !showsTree));
+    /** Returns the view of the {@link VisibleKeys} that are in this sight. */
+    static KeyView of(KeySpace keys, Sight sight) {
+        return new KeyView(keys, sight, false);
     }
 
     /** Returns the view whose ranges leave out reserved keys, unless they begin at one. */
-    static KeyView withoutReserved(KeySpace keys, boolean showsTree) {
-        return new KeyView(keys, new Hiding(true, !showsTree));
+    static KeyView withoutReserved(KeySpace keys, Sight sight) {
+        return new KeyView(keys, sight, true);
     }
 
     /** Shows an entry from now on. No other planned change may concern its key. */
@@ -84,7 +86,7 @@ final class KeyView {
 
     /** Returns the number of keys in a range, without visiting each. */
     long count(KeyRange range, long asOf) {
-        long count = asOf == KeySpace.NOW ? -1 : keys.pageCounts().take(range, asOf, hiding);
+        long count = asOf == KeySpace.NOW ? -1 : keys.pageCounts().take(range, asOf, hidingOf(range));
         if (count >= 0) {
             return count;
         }
@@ -99,20 +101,27 @@ final class KeyView {
     void noteRest(KeyRange range, Bytes last, long asOf, long count) {
         Bytes next = KeyRange.single(last).to();
         if (asOf != KeySpace.NOW && next != null) {
-            keys.pageCounts().add(new KeyRange(next, range.to()), asOf, hiding, count);
+            KeyRange rest = new KeyRange(next, range.to());
+            keys.pageCounts().add(rest, asOf, hidingOf(rest), count);
         }
+    }
+
+    private Hiding hidingOf(KeyRange range) {
+        KeyRange leftOut = hidesReserved && !TxnValidation.RESERVED.contains(range.from())
+                ? TxnValidation.RESERVED
+                : sight.leftOutOf(range);
+        return new Hiding(leftOut == null ? RightsKeys.ALL : leftOut, !sight.showsTree());
     }
 
     /** Returns what is seen of a range, in order. */
     private List<Part> parts(KeyRange range, long asOf) {
-        KeyRange hidden = hiding.reserved() && !TxnValidation.RESERVED.contains(range.from())
-                ? TxnValidation.RESERVED
-                : RightsKeys.ALL;
+        Hiding hiding = hidingOf(range);
+        KeyRange hidden = hiding.keys();
         List<Part> parts = new ArrayList<>(2);
         add(before(range, hidden.from()), asOf, parts);
         KeyRange rest = from(range, hidden.to());
         if (hiding.tree()) {
-            // The tree is within the reserved keys, and behind users and roles.
+            // The tree is within the reserved keys, and behind users, roles and copies.
             add(before(rest, ZnodeKeys.ALL.from()), asOf, parts);
             rest = from(rest, ZnodeKeys.ALL.to());
         }

@@ -31,7 +31,7 @@ public record KeysHash(long revision, long compactedBelow, long hash, Bytes next
         return StoreFormat.decode(answer, in -> new KeysHash(in.i8(), in.i8(), in.i8(), in.key()));
     }
 
-    static StoreQuery read(Input in, KeySpace keys, boolean showsTree) {
+    static StoreQuery read(Input in, KeySpace keys, Sight sight) {
         long asOf = in.i8();
         Part part = new Part(in.i8());
         KeyRange range = new KeyRange(in.key(), null);
@@ -39,7 +39,7 @@ public record KeysHash(long revision, long compactedBelow, long hash, Bytes next
         TxnValidation.checkRevision(asOf);
         return new StoreQuery(() -> new RequiredRights("hash keys").read(range), out -> {
             Search.checkKept(asOf, keys);
-            KeyView.withoutReserved(keys, showsTree).scan(range, asOf, false, part);
+            KeyView.withoutReserved(keys, sight).scan(range, asOf, false, part);
             out.i8(keys.compactedBelow()).i8(part.hash).key(part.next);
         });
     }

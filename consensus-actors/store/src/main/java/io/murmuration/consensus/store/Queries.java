@@ -14,24 +14,24 @@ final class Queries {
 
     private Queries() {}
 
-    static StoreQuery range(Input in, KeySpace keys, boolean showsTree) {
+    static StoreQuery range(Input in, KeySpace keys, Sight sight) {
         Op.Range search = in.search();
         in.end();
         TxnValidation.check(search);
         return new StoreQuery(() -> new RequiredRights("get").read(JobHistory.rightsTo(search.range())), out -> {
             Search.checkKept(search.revision(), keys);
-            Search.write(search, KeyView.of(keys, showsTree), Limits.ANSWER_BYTES, out);
+            Search.write(search, KeyView.of(keys, sight), Limits.ANSWER_BYTES, out);
         });
     }
 
-    static StoreQuery children(Input in, KeySpace keys, boolean showsTree) {
+    static StoreQuery children(Input in, KeySpace keys, Sight sight) {
         long revision = in.i8();
         Bytes path = in.key();
         in.end();
         TxnValidation.checkRevision(revision);
         return new StoreQuery(() -> new RequiredRights("get children").read(ChildSearch.below(path)), out -> {
             Search.checkKept(revision, keys);
-            ChildSearch.write(keys, revision == 0 ? KeySpace.NOW : revision, path, showsTree, out);
+            ChildSearch.write(keys, revision == 0 ? KeySpace.NOW : revision, path, sight, out);
         });
     }
 

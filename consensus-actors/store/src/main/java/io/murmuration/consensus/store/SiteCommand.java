@@ -56,6 +56,17 @@ final class SiteCommand extends TxnCommand {
         return new KeyRange(behind(site, from), to.startsWith(site) ? behind(site, to) : null);
     }
 
+    /** Returns the toolkit's keys in the copy that has this range; null if it begins among them. */
+    static @Nullable KeyRange reservedOfCopy(KeyRange range) {
+        KeyRange original = original(range);
+        if (original == null || TxnValidation.RESERVED.contains(original.from())) {
+            return null;
+        }
+        int site = range.from().size() - original.from().size();
+        return KeyRange.prefix(
+                Bytes.wrap(Arrays.copyOf(range.from().toArray(), site)).concat(TxnValidation.RESERVED.from()));
+    }
+
     private static boolean isWithin(Bytes prefix, KeyRange range) {
         Bytes to = range.to();
         return range.from().startsWith(prefix)

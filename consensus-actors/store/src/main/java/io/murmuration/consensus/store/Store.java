@@ -166,12 +166,12 @@ public final class Store implements StateMachine, History {
     }
 
     /** Reads a query, as {@link #read} does. Queries are numbered apart from commands. */
-    StoreQuery readQuery(ByteBuffer query, boolean showsTree) {
+    StoreQuery readQuery(ByteBuffer query, Sight sight) {
         Input in = StoreFormat.open(query);
         int number = StoreFormat.number(in);
         return switch (number) {
-            case StoreCodec.RANGE -> Queries.range(in, keys, showsTree);
-            case StoreCodec.CHILDREN -> Queries.children(in, keys, showsTree);
+            case StoreCodec.RANGE -> Queries.range(in, keys, sight);
+            case StoreCodec.CHILDREN -> Queries.children(in, keys, sight);
             case StoreCodec.STATUS -> Queries.status(in, false, keys);
             case StoreCodec.SESSION_KEYS -> Queries.sessionKeys(in, keys);
             case StoreCodec.SESSION_KEYS_AFTER -> Queries.sessionKeysAfter(in, keys);
@@ -181,8 +181,8 @@ public final class Store implements StateMachine, History {
             case RightsMessages.KEYS -> RightsMessages.readKeys(in, accountKeys());
             case RightsMessages.PERMIT -> RightsMessages.readPermit(in);
             case StoreCodec.FULL_STATUS -> Queries.status(in, true, keys);
-            case StoreFormat.STEP -> new EtcdStepCommand(EtcdStepCodec.read(in), this).asQuery(showsTree);
-            case StoreCodec.HASH -> KeysHash.read(in, keys, showsTree);
+            case StoreFormat.STEP -> new EtcdStepCommand(EtcdStepCodec.read(in), this).asQuery(sight);
+            case StoreCodec.HASH -> KeysHash.read(in, keys, sight);
             case MemberNotes.QUERY -> MemberNotes.readQuery(in, keys);
             case QuietMessages.QUERY -> QuietMessages.readQuery(in, quiet);
             case ConsulCodec.NUMBER -> new ConsulStoreCommand(in, consul, RightsKeys.ALL).asQuery();
@@ -197,7 +197,7 @@ public final class Store implements StateMachine, History {
                     StoreCommand command = read(bytes);
                     Caller caller = at.caller();
                     if (caller != null) {
-                        access.check(caller, command);
+                        access.check(caller, command, at.level());
                     }
                     command.apply(at, answer);
                     reliance.applied(command);
@@ -208,11 +208,11 @@ public final class Store implements StateMachine, History {
 
     @Override
     public byte[] query(ByteBuffer query) {
-        return query(query, true);
+        return query(query, Sight.ALL);
     }
 
-    byte[] query(ByteBuffer query, boolean showsTree) {
-        return StoreFormat.answer(answer -> readQuery(query, showsTree).answer().accept(answer), keys::revision);
+    byte[] query(ByteBuffer query, Sight sight) {
+        return StoreFormat.answer(answer -> readQuery(query, sight).answer().accept(answer), keys::revision);
     }
 
     @Override
@@ -453,7 +453,7 @@ public final class Store implements StateMachine, History {
 
     @Override
     public boolean hides(Bytes key, Caller caller) {
-        return ZnodeKeys.isOurs(key) && !access.showsTree(caller);
+        return access.hides(key, caller);
     }
 
     @Override

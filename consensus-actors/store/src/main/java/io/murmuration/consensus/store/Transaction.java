@@ -25,17 +25,17 @@ final class Transaction {
     private final KeySpace keys;
     private final SessionView sessions;
     private final List<Op> ops;
-    private final boolean showsTree;
+    private final Sight sight;
     private final Bytes[] numbered; // keys of sequential puts
     private long growth;
     private int bound;
     private long answerBytes;
 
-    private Transaction(KeySpace keys, SessionView sessions, List<Op> ops, boolean showsTree) {
+    private Transaction(KeySpace keys, SessionView sessions, List<Op> ops, Sight sight) {
         this.keys = keys;
         this.sessions = sessions;
         this.ops = ops;
-        this.showsTree = showsTree;
+        this.sight = sight;
         this.numbered = new Bytes[ops.size()];
     }
 
@@ -47,12 +47,12 @@ final class Transaction {
      * @throws CoordinationException if it is rejected; then nothing has changed
      */
     static void run(boolean holds, List<Op> ops, RecipeKeys store, Output answer) {
-        run(holds, ops, store, false, answer);
+        run(holds, ops, store, Sight.WITHOUT_TREE, answer);
     }
 
-    /** Does the same, and may show ZooKeeper's tree to the operations that read. */
-    static void run(boolean holds, List<Op> ops, RecipeKeys store, boolean showsTree, Output answer) {
-        Transaction transaction = new Transaction(store.keys(), store.sessions(), ops, showsTree);
+    /** Does the same, and shows the operations that read what is in this sight. */
+    static void run(boolean holds, List<Op> ops, RecipeKeys store, Sight sight, Output answer) {
+        Transaction transaction = new Transaction(store.keys(), store.sessions(), ops, sight);
         transaction.check();
         transaction.execute(holds, answer);
     }
@@ -176,7 +176,7 @@ final class Transaction {
                 bytesLeft = delete(delete, bytesLeft, out);
             } else if (op instanceof Op.Range search) {
                 out.u1(Input.RANGE);
-                bytesLeft = Search.write(search, KeyView.of(keys, showsTree), bytesLeft, out);
+                bytesLeft = Search.write(search, KeyView.of(keys, sight), bytesLeft, out);
             }
         }
     }

@@ -161,10 +161,10 @@ class TxnCommand implements StoreCommand {
 
     @Override
     public void apply(Applied at, Output answer) {
-        boolean showsTree = store.access().showsTree(at.caller());
-        boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys(), showsTree), store.locks(), at.level());
+        Sight sight = store.access().sightOf(at);
+        boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys(), sight), store.locks(), at.level());
         List<Op> ops = holds ? txn.then() : txn.otherwise();
         store.quiet().checkBindings(at, ops);
-        Transaction.run(holds, ops, store.recipeKeys(), showsTree, answer);
+        Transaction.run(holds, ops, store.recipeKeys(), sight, answer);
     }
 }

@@ -10,6 +10,7 @@ import io.murmuration.consensus.api.Role;
 import io.murmuration.consensus.api.UserAccount;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.security.Token;
+import io.murmuration.services.catalog.SiteKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -178,7 +179,7 @@ final class UserRoutes {
 
     private static String of(Optional<Area> area, Parameters query) {
         String of = query.text("of").orElse("");
-        if (area.equals(Optional.of(Area.KEY)) && of.startsWith("/_")) {
+        if (area.equals(Optional.of(Area.KEY)) && of.startsWith("/_") && !of.startsWith(SiteKeys.COPIES)) {
             throw new IllegalArgumentException(
                     "keys that start with /_ are those of locks, elections and the like: name "
                             + "what it is, such as lock " + of.substring(of.lastIndexOf('/') + 1));
