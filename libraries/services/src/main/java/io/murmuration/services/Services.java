@@ -29,6 +29,7 @@ import io.murmuration.services.internal.ExternalInstances;
 import io.murmuration.services.internal.FailoverCopy;
 import io.murmuration.services.internal.Members;
 import io.murmuration.services.internal.OwnInstance;
+import io.murmuration.services.internal.OwnLinks;
 import io.murmuration.services.internal.Probes;
 import io.murmuration.services.internal.RegistryActor;
 import io.murmuration.services.internal.RegistryCounters;
@@ -445,10 +446,9 @@ public final class Services implements Extension {
         List<String> named = service.isEmpty()
                 ? settings.failover().values().stream().flatMap(List::stream).toList()
                 : settings.failoverOf(service);
-        Surroundings surroundings = Surroundings.of(system);
         SiteCopies sites = new SiteCopies(
+                system,
                 kv,
-                () -> surroundings.wallMicros().getAsLong() / 1_000,
                 site -> allSites || named.contains(site),
                 site -> new CatalogCopy(kv, site, service, members, changed),
                 changed);
@@ -465,7 +465,7 @@ public final class Services implements Extension {
      * @throws IllegalArgumentException if no site can have this name
      */
     public SiteServices site(String name) {
-        return new SiteServices(this, kv, name);
+        return new SiteServices(this, kv, name, OwnLinks.of(system));
     }
 
     /**

@@ -136,7 +136,14 @@ public record ServicesSettings(
 
     /** Returns the sites to which a service fails over, in their order. */
     List<String> failoverOf(String service) {
-        return failover.getOrDefault(service, failover.getOrDefault("*", List.of()));
+        List<String> exact = failover.get(service);
+        return exact != null
+                ? exact
+                : failover.entrySet().stream()
+                        .filter(other -> other.getKey().equalsIgnoreCase(service))
+                        .map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElse(failover.getOrDefault("*", List.of()));
     }
 
     private static Map<String, List<String>> checked(Map<String, List<String>> failover) {

@@ -11,8 +11,10 @@ import io.murmuration.services.api.ServiceView;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.internal.CatalogCopy;
 import io.murmuration.services.internal.CatalogView;
+import io.murmuration.services.internal.OwnLinks;
 import io.murmuration.services.internal.ServiceFeed;
 import io.murmuration.services.internal.SiteCopies;
 import java.util.List;
@@ -30,8 +32,10 @@ public final class SiteServices {
     private final Services services;
     private final Kv kv;
     private final String site;
+    private final OwnLinks links;
 
-    SiteServices(Services services, Kv kv, String site) {
+    SiteServices(Services services, Kv kv, String site, OwnLinks links) {
+        this.links = links;
         this.services = services;
         this.kv = kv;
         this.site = SiteKeys.checkedName(site);
@@ -45,11 +49,11 @@ public final class SiteServices {
 
     /**
      * Reads all instances of a service, sorted by id. Fails with {@code UNAVAILABLE} if the site is
-     * not linked, or has not been copied yet.
+     * not linked, or the service has not been copied yet.
      */
     public CompletionStage<List<ServiceInstance>> list(String service) {
         Bytes prefix = SiteKeys.copies(site).concat(InstanceCodec.prefix(ServiceDefinition.checkedName(service)));
-        return SiteCopies.requireCopied(kv, site)
+        return SiteCopies.requireCopied(kv, site, SiteScope.Wanted.service(service), links)
                 .thenCompose(copied -> PagedRead.read(kv, KeyRange.prefix(prefix)))
                 .thenApply(read -> List.copyOf(Maintenance.joined(read.entries().stream()
                         .flatMap(entry -> CatalogCopy.decoded(site, entry).stream())

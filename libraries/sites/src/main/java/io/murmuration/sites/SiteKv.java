@@ -11,6 +11,8 @@ import io.murmuration.consensus.internal.client.PagedRead;
 import io.murmuration.consensus.internal.client.RangeFollower;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
+import io.murmuration.services.internal.OwnLinks;
 import io.murmuration.services.internal.SiteCopies;
 import java.util.List;
 import java.util.Map;
@@ -29,21 +31,26 @@ public final class SiteKv {
 
     private final Kv kv;
     private final String site;
+    private final OwnLinks links;
 
-    SiteKv(Kv kv, String site) {
+    SiteKv(Kv kv, String site, OwnLinks links) {
+        this.links = links;
         this.kv = kv;
         this.site = site;
     }
 
-    /** Reads a key. Fails with {@code UNAVAILABLE} if the site is not linked, or not copied yet. */
+    /**
+     * Reads a key. Fails with {@code UNAVAILABLE} if the site is not linked, or the key has not
+     * been copied yet.
+     */
     public CompletionStage<Optional<KeyValue>> get(String key) {
-        return read(KeyRange.single(copied(key)))
+        return read(KeyRange.single(copied(key)), SiteScope.Wanted.keys(Bytes.of(key), false))
                 .thenApply(found -> found.stream().findFirst());
     }
 
     /** Reads all keys with a prefix, in their order. Fails as {@link #get} does. */
     public CompletionStage<List<KeyValue>> list(String prefix) {
-        return read(KeyRange.prefix(copied(prefix)));
+        return read(KeyRange.prefix(copied(prefix)), SiteScope.Wanted.keys(Bytes.of(prefix), true));
     }
 
     /**
@@ -62,8 +69,8 @@ public final class SiteKv {
         return SiteKeys.copies(site).concat(Bytes.of(key));
     }
 
-    private CompletionStage<List<KeyValue>> read(KeyRange range) {
-        return SiteCopies.requireCopied(kv, site)
+    private CompletionStage<List<KeyValue>> read(KeyRange range, SiteScope.Wanted wanted) {
+        return SiteCopies.requireCopied(kv, site, wanted, links)
                 .thenCompose(copied -> PagedRead.read(kv, range))
                 .thenApply(read -> read.entries().stream()
                         .flatMap(entry -> original(entry).stream())

@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param fresh whether the site has been copied, and the age is within {@code max-age}. Only then
  *     do its instances take part in a failover
  * @param node that copies it, or has done so last
- * @param problem why the copy is not kept current; empty if none is known
+ * @param problem why the copy is not kept current, and which additions to the link it lacks; empty
+ *     if none is known
  */
 public record SiteStatus(String name, Duration age, boolean fresh, String node, String problem) {}

@@ -11,6 +11,7 @@ import io.murmuration.membership.SettingsReader;
 import io.murmuration.services.Services;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteState;
+import io.murmuration.services.internal.OwnLinks;
 import io.murmuration.sites.internal.LinkSettings;
 import io.murmuration.sites.internal.Links;
 import io.murmuration.sites.internal.Unlinking;
@@ -52,8 +53,8 @@ public final class Sites implements Extension {
             long now = Links.wallMillis(system).getAsLong();
             return read.entries().stream()
                     .map(SiteState::decode)
-                    .map(each ->
-                            new SiteStatus(each.site(), each.age(now), each.isFresh(now), each.node(), each.problem()))
+                    .map(each -> new SiteStatus(
+                            each.site(), each.age(now), each.isFresh(now), each.node(), each.explanation()))
                     .toList();
         });
     }
@@ -64,7 +65,7 @@ public final class Sites implements Extension {
      * @throws IllegalArgumentException if no site can have this name
      */
     public SiteKv kv(String site) {
-        return new SiteKv(Coordination.get(system).kv(), SiteKeys.checkedName(site));
+        return new SiteKv(Coordination.get(system).kv(), SiteKeys.checkedName(site), OwnLinks.of(system));
     }
 
     /** The id of the extension, which Akka loads when an actor system starts. */

@@ -285,7 +285,7 @@ class ConsulPortTest {
     @Test
     void badSettingsAreRefusedByName() {
         for (String setting : List.of(
-                "bind.host = \"0.0.0.0\"", "check-networks = [\"10.0.0.0/33\"]", "datacenter = West", "enable = on")) {
+                "bind.host = \"0.0.0.0\"", "check-networks = [\"10.0.0.0/33\"]", "datacenter = a.b", "enable = on")) {
             assertThatThrownBy(() -> ConsulPort.check(ConfigFactory.parseString("murmuration.consul." + setting)
                             .withFallback(ConfigFactory.load())))
                     .hasMessageContaining(setting.substring(0, setting.indexOf(' ')));

@@ -2,6 +2,7 @@ package io.murmuration.services.catalog;
 
 import io.murmuration.consensus.api.Bytes;
 import java.util.Arrays;
+import java.util.Locale;
 
 /** Where the store keeps its copies of linked sites. */
 public final class SiteKeys {
@@ -14,16 +15,16 @@ public final class SiteKeys {
     private SiteKeys() {}
 
     /**
-     * Returns the name.
+     * Returns the name in small letters: its case does not count.
      *
      * @throws IllegalArgumentException if no site can have it: it is a label of names in DNS
      */
     public static String checkedName(String site) {
-        if (!site.matches("[a-z0-9][a-z0-9-]{0,62}") || site.matches("service|addr|ns")) {
-            throw new IllegalArgumentException("the name of a site has 1 to 63 small letters, digits and hyphens, "
-                    + "and is not service, addr or ns: '" + site + "'");
+        if (!site.matches("[a-zA-Z0-9][\\w-]{0,62}") || site.matches("(?i)service|addr|ns")) {
+            throw new IllegalArgumentException("the name of a site has 1 to 63 letters, digits, hyphens and "
+                    + "underscores, begins with a letter or digit, and is not service, addr or ns: '" + site + "'");
         }
-        return site;
+        return site.toLowerCase(Locale.ROOT);
     }
 
     /** Returns the key that describes the copy of a site. */

@@ -1,11 +1,14 @@
 package io.murmuration.services.catalog;
 
+import static io.murmuration.services.catalog.SiteScope.NOTHING;
+
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the store says about the copy of a linked site. The value has a line {@code name=value} for
@@ -21,6 +24,8 @@ import java.util.TreeMap;
  * @param keys that it has, those of instances included
  * @param leftOut keys of the site that are too large for a copy
  * @param problem why it is not kept current; empty = none is known
+ * @param copied what the copy has had in full; null if an earlier release has written the state
+ * @param awaited what the link of that node names beyond that
  */
 public record SiteState(
         String site,
@@ -32,7 +37,9 @@ public record SiteState(
         long revision,
         long keys,
         long leftOut,
-        String problem) {
+        String problem,
+        @Nullable SiteScope copied,
+        SiteScope awaited) {
 
     /** The keys of all states. */
     public static final KeyRange ALL = KeyRange.prefix(Bytes.of(SiteKeys.STATES));
@@ -42,6 +49,49 @@ public record SiteState(
     public SiteState {
         problem = problem.substring(0, Math.min(problem.length(), PROBLEM_CHARACTERS))
                 .replaceAll("\\p{Cntrl}", " ");
+    }
+
+    /** Returns the state of a link that has copied nothing, and was made at this time. */
+    public static SiteState begun(String site, String node, long millis, Duration maxAge) {
+        return new SiteState(site, node, false, millis, maxAge, 0, 0, 0, 0, "", NOTHING, NOTHING);
+    }
+
+    /** Returns this state for a copy that has so much, and a link that names so much. */
+    public SiteState with(SiteScope has, SiteScope named) {
+        SiteScope rest = named.without(has);
+        return new SiteState(
+                site, node, complete, currentMillis, maxAge, cluster, revision, keys, leftOut, problem, has, rest);
+    }
+
+    /**
+     * Says whether a link names a part of what is wanted, and the copy has not got that part yet.
+     *
+     * @param own what the reader's node names, which may be more than the node that copies does
+     */
+    public boolean awaits(SiteScope.Wanted wanted, SiteScope own) {
+        return copied != null && (wanted.isLacking(awaited, copied) || wanted.isLacking(own, copied));
+    }
+
+    /** Says whether a read must fail, as its reader would take what is missing for deleted. */
+    public boolean lacks(SiteScope.Wanted wanted, SiteScope own) {
+        return !complete || awaits(wanted, own);
+    }
+
+    /** Says whether the copy has had all that its link names. */
+    public boolean isWhole() {
+        return complete && awaited.equals(NOTHING);
+    }
+
+    /** Returns the problem, and what was added to the link and is not copied yet. */
+    public String explanation() {
+        return !complete || isWhole()
+                ? problem
+                : "not copied yet: " + awaited.describe() + (problem.isEmpty() ? "" : "; " + problem);
+    }
+
+    /** Returns the lines of the value that say what the copy has, and what it awaits. */
+    public String scopeLines() {
+        return copied == null ? "" : "copied=" + copied.encode() + "\nawaited=" + awaited.encode() + "\n";
     }
 
     /** Returns for how long at most the copy has missed changes. */
@@ -58,7 +108,7 @@ public record SiteState(
     public Bytes encode() {
         return Bytes.of(String.join(
                 "\n",
-                "node=" + node,
+                scopeLines() + "node=" + node,
                 "complete=" + (complete ? 1 : 0),
                 "current=" + currentMillis,
                 "max-age=" + maxAge.toMillis(),
@@ -86,7 +136,9 @@ public record SiteState(
                 number(lines, "revision"),
                 number(lines, "keys"),
                 number(lines, "left-out"),
-                lines.getOrDefault("problem", ""));
+                lines.getOrDefault("problem", ""),
+                lines.containsKey("copied") ? SiteScope.decode(lines.getOrDefault("copied", "")) : null,
+                SiteScope.decode(lines.getOrDefault("awaited", "")));
     }
 
     private static long number(Map<String, String> lines, String name) {

@@ -43,6 +43,9 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
     private final Runnable changed;
     private final CompletableFuture<CatalogCopy> ready = new CompletableFuture<>();
     private volatile NavigableMap<Bytes, ServiceInstance> instances = new ConcurrentSkipListMap<>();
+    private final UnknownMembers unknown;
+    private final Runnable membersMoved = this::tell;
+    private volatile boolean isRead;
     private volatile boolean complete;
 
     /** The names with capitals, each behind its small letters and a slash. */
@@ -67,6 +70,7 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
         this.site = site;
         this.members = members;
         this.changed = changed;
+        unknown = new UnknownMembers(members);
         range = KeyRange.prefix(
                 (site.isEmpty() ? Bytes.EMPTY : SiteKeys.copies(site)).concat(InstanceCodec.prefix(service)));
         follower = new RangeFollower(kv, range, this);
@@ -74,7 +78,7 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
 
     @Override
     public void start() {
-        members.add(changed);
+        members.add(membersMoved);
         follower.start();
     }
 
@@ -109,8 +113,20 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
         if (!follower.isClosed()) {
             instances = read;
             capitals = names;
+            if (!isRead && site.isEmpty()) {
+                unknown.find(read.values().stream(), kv.timing(), this::tell);
+            }
+            isRead = true;
+            tell();
+        }
+    }
+
+    private void tell() {
+        if (isRead && !unknown.areAwaited()) {
             complete = true;
-            changed.run();
+        }
+        changed.run();
+        if (complete) {
             ready.complete(this);
         }
     }
@@ -225,13 +241,13 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
             found.add(entry.getValue());
         }
         List<ServiceInstance> joined = Maintenance.joined(found);
-        joined.removeIf(instance -> !Rotation.includes(instance, members.view()));
+        joined.removeIf(instance -> !Rotation.includes(instance, members.view()) || unknown.own(instance));
         return joined;
     }
 
     @Override
     public void close() {
         follower.close();
-        members.remove(changed);
+        members.remove(membersMoved);
     }
 }

@@ -77,6 +77,11 @@ public final class FailoverCopy implements CatalogView {
                                 sites.of(site).filter(copy -> copy.has(service)).isPresent());
     }
 
+    /** Says whether a service fails over to a site that it has not been copied from yet. */
+    public boolean awaits(String service) {
+        return failover.apply(service).stream().anyMatch(site -> sites.awaits(site, service));
+    }
+
     /** Returns the services whose names are these small letters, whatever their case. */
     public List<String> spellings(String small) {
         return Stream.concat(Stream.of(here), sites.all())

@@ -1,5 +1,6 @@
 package io.murmuration.services.internal;
 
+import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Op;
@@ -8,7 +9,9 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.internal.client.PagedRead;
 import io.murmuration.consensus.internal.client.RangeFollower;
+import io.murmuration.membership.Surroundings;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +32,7 @@ public final class SiteCopies implements RangeFollower.Copy {
     private record Linked(SiteState state, CatalogCopy instances, Runnable callOff) {}
 
     private final Kv kv;
+    private final OwnLinks links;
     private final LongSupplier wallMillis;
     private final Predicate<String> wanted;
     private final Function<String, CatalogCopy> copyOf;
@@ -45,13 +49,15 @@ public final class SiteCopies implements RangeFollower.Copy {
      * @param changed called when instances change, and when a copy becomes too old or fresh
      */
     public SiteCopies(
+            ActorSystem<?> system,
             Kv kv,
-            LongSupplier wallMillis,
             Predicate<String> wanted,
             Function<String, CatalogCopy> copyOf,
             Runnable changed) {
         this.kv = kv;
-        this.wallMillis = wallMillis;
+        links = OwnLinks.of(system);
+        LongSupplier wallMicros = Surroundings.of(system).wallMicros();
+        wallMillis = () -> wallMicros.getAsLong() / 1_000;
         this.wanted = wanted;
         this.copyOf = copyOf;
         this.changed = changed;
@@ -59,19 +65,19 @@ public final class SiteCopies implements RangeFollower.Copy {
     }
 
     /**
-     * Fails unless the copy of a site is complete, so it comes before a read. A misspelt name, or a
-     * link that has never worked, must not look like a site with little or no data.
+     * Fails if the copy of a site lacks what is wanted, so it comes before a read. A misspelt name,
+     * or a link that has not worked yet, must not look like a site with little or no data.
      */
-    public static CompletionStage<Void> requireCopied(Kv kv, String site) {
+    public static CompletionStage<Void> requireCopied(Kv kv, String site, SiteScope.Wanted wanted, OwnLinks own) {
         return kv.find(Op.Range.of(SiteKeys.state(site)), ReadMode.LINEARIZABLE).thenAccept(read -> {
             SiteState state = read.first()
                     .map(SiteState::decode)
                     .orElseThrow(() -> CoordinationException.refused(
                             Reason.UNAVAILABLE, "no site '" + site + "' is linked: see murmuration.sites"));
-            if (!state.complete()) {
+            if (state.lacks(wanted, own.scopeOf(site))) {
                 throw CoordinationException.refused(
                         Reason.UNAVAILABLE,
-                        "site '" + site + "' has not been copied yet"
+                        (state.complete() ? "that part of site '" : "site '") + site + "' has not been copied yet"
                                 + (state.problem().isEmpty() ? "" : ": " + state.problem()));
             }
         });
@@ -174,10 +180,23 @@ public final class SiteCopies implements RangeFollower.Copy {
         return Optional.ofNullable(sites.get(site)).map(Linked::instances);
     }
 
-    /** Returns whether the first copy of a site is complete. */
+    /** Says whether this node has a link to a site, even if the store does not know of it yet. */
+    public boolean isNamed(String site) {
+        return !links.scopeOf(site).equals(SiteScope.NOTHING);
+    }
+
+    /** Says whether the first copy of a site is complete. */
     public boolean isCopied(String site) {
         Linked linked = sites.get(site);
         return linked != null && linked.state().complete();
+    }
+
+    /** Says whether the link to a site names a service, and has not copied it yet. */
+    public boolean awaits(String site, String service) {
+        Linked linked = sites.get(site);
+        return linked == null
+                ? links.scopeOf(site).hasService(service)
+                : linked.state().awaits(SiteScope.Wanted.service(service), links.scopeOf(site));
     }
 
     /** Returns the instances of a site, unless they are too old for a failover. */

@@ -16,7 +16,6 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -54,17 +53,14 @@ final class TlsProbe {
 
     private TlsProbe() {}
 
-    /**
-     * Returns a connection over {@code plain}, which it closes. The handshake follows with the
-     * first byte.
-     */
+    /** Returns a connection over {@code plain}, which it closes, after its handshake. */
     static SSLSocket over(Socket plain, Check.Tls tls, ServiceInstance instance) throws IOException {
         String name = tls.name().isEmpty() ? instance.address() : tls.name();
         SSLSocket socket = (SSLSocket) context(tls).getSocketFactory().createSocket(plain, name, instance.port(), true);
+        socket.setSSLParameters(ServerNames.naming(socket.getSSLParameters(), name, tls.verifies()));
+        socket.startHandshake();
         if (tls.verifies()) {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            socket.setSSLParameters(parameters);
+            ServerNames.verify(socket.getSession(), name);
         }
         return socket;
     }
@@ -103,8 +99,8 @@ final class TlsProbe {
 
     /** Returns whether the other side speaks TLS; it may refuse this client. */
     static boolean isSpoken(Socket plain, ServiceInstance instance) {
-        try (SSLSocket socket = over(plain, new Check.Tls("", "", false), instance)) {
-            socket.startHandshake();
+        try {
+            over(plain, new Check.Tls("", "", false), instance).close();
             return true;
         } catch (SSLException e) {
             return String.valueOf(e.getMessage()).contains("fatal alert");

@@ -1,8 +1,10 @@
 package io.murmuration.services.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.Health;
@@ -11,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +23,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HttpsProbeTest {
 
     private static final String PASSWORD = "changeit";
+    private static final String NAMES = "san=dns:billing.example.com,dns:*.shop.test";
 
     @TempDir
     private static Path folder;
@@ -47,7 +54,7 @@ class HttpsProbeTest {
     static void start() throws Exception {
         certificate = folder.resolve("server.pem");
         Path store = folder.resolve("server.p12");
-        keytool(store, "-genkeypair", "-keyalg", "EC", "-dname", "CN=billing", "-ext", "san=dns:billing.example.com");
+        keytool(store, "-genkeypair", "-keyalg", "EC", "-dname", "CN=billing", "-ext", NAMES);
         keytool(store, "-exportcert", "-rfc", "-file", certificate.toString());
         KeyStore keys = KeyStore.getInstance("PKCS12");
         try (InputStream in = Files.newInputStream(store)) {
@@ -61,6 +68,11 @@ class HttpsProbeTest {
         server.setHttpsConfigurator(new HttpsConfigurator(context));
         server.createContext("/health", exchange -> {
             exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.createContext("/named", exchange -> {
+            ExtendedSSLSession session = (ExtendedSSLSession) ((HttpsExchange) exchange).getSSLSession();
+            exchange.sendResponseHeaders(session.getRequestedServerNames().isEmpty() ? 421 : 200, -1);
             exchange.close();
         });
         server.start();
@@ -102,6 +114,35 @@ class HttpsProbeTest {
         assertThat(https(certificate.toString(), "billing.example.com", true))
                 .isEqualTo(new CheckRunner.Result(Health.PASSING, "GET /health: HTTP/1.1 200 OK"));
         assertThat(https("", "", false).health()).isEqualTo(Health.PASSING);
+    }
+
+    @Test
+    void aNameIsSentAlsoWithoutADotAndAnAddressIsNot() {
+        assertThat(List.of("billing", "billing.example.com.", ""))
+                .map(name -> run(
+                                Check.http("/named").accepting(new Check.Tls("", name, false)),
+                                server.getAddress().getPort())
+                        .health())
+                .containsExactly(Health.PASSING, Health.PASSING, Health.CRITICAL);
+    }
+
+    /** A server of the JDK refuses such a name, so the session is one without it. */
+    @Test
+    void aNameWithAnUnderscoreIsSentAndVerified() throws IOException {
+        assertThat(ServerNames.naming(new SSLParameters(), "web_1.shop.test", true).getServerNames())
+                .extracting(name -> new String(name.getEncoded(), StandardCharsets.US_ASCII))
+                .containsExactly("web_1.shop.test");
+        int port = server.getAddress().getPort();
+        ServiceInstance instance = new ServiceInstance("a", "a", "127.0.0.1", port, Map.of(), "", 0, Health.PASSING, "");
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            SSLSession session =
+                    TlsProbe.over(plain, new Check.Tls("", "", false), instance).getSession();
+
+            ServerNames.verify(session, "web_1.shop.test");
+            for (String other : List.of("a.web_1.shop.test", "web_1.example.com", "web_1")) {
+                assertThatThrownBy(() -> ServerNames.verify(session, other)).hasMessageContaining(other);
+            }
+        }
     }
 
     @Test

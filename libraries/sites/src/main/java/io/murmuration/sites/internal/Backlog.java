@@ -60,11 +60,14 @@ final class Backlog {
     }
 
     /**
-     * Notes a key of the site. One that is too large for a copy is left out.
+     * Notes a key of the site, if the link names it. One that is too large for a copy is left out.
      *
      * @throws IllegalStateException if the site has more than the settings allow
      */
     void put(Bytes original, Bytes value) {
+        if (!Spellings.isNamed(link, original)) {
+            return;
+        }
         delete(original);
         Bytes key = prefix.concat(original);
         boolean fits = key.size() <= Limits.KEY_BYTES && value.size() <= Limits.VALUE_BYTES;

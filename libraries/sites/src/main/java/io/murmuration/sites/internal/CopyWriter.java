@@ -4,14 +4,20 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -25,6 +31,9 @@ final class CopyWriter {
 
     /** A shorter state is filled up to this length, since a full store refuses one that grows. */
     private static final int STATE_BYTES = 256;
+
+    /** So much of that is for its scopes. Longer ones add to the length. */
+    private static final int SCOPE_BYTES = 48;
 
     /** Stands for a problem whose text a full store has no room for. */
     private static final String FULL = "at this site: the store is full";
@@ -53,35 +62,62 @@ final class CopyWriter {
                 .thenCompose(read -> {
                     SiteState before = read.first()
                             .map(SiteState::decode)
-                            .orElseGet(() -> new SiteState(
-                                    link.site(),
-                                    "",
-                                    false,
-                                    home.wallMillis().getAsLong(),
-                                    link.maxAge(),
-                                    0,
-                                    0,
-                                    0,
-                                    0,
-                                    ""));
-                    Function<String, SiteState> claimed = text -> new SiteState(
-                            link.site(),
-                            home.node(),
-                            before.complete(),
-                            before.currentMillis(),
-                            link.maxAge(),
-                            before.cluster(),
-                            before.revision(),
-                            before.keys(),
-                            before.leftOut(),
-                            text);
+                            .orElseGet(() -> SiteState.begun(
+                                    link.site(), "", home.wallMillis().getAsLong(), link.maxAge()));
                     long revision = read.first().map(KeyValue::modRevision).orElse(0L);
                     CopyWriter writer = new CopyWriter(home.kv(), leadership, before, revision);
-                    return writer.write(List.of(), claimed.apply(problem.isEmpty() ? before.problem() : problem))
-                            .exceptionallyCompose(failure -> SiteFailure.isFull(failure)
-                                    ? writer.write(List.of(), claimed.apply(FULL))
-                                    : CompletableFuture.failedStage(failure));
+                    return copiedOf(home.kv(), before, link.scope())
+                            .thenCompose(copied -> writer.takeOver(home.node(), link, copied, problem));
                 });
+    }
+
+    private CompletionStage<CopyWriter> takeOver(String node, LinkSettings link, SiteScope copied, String problem) {
+        SiteState before = state;
+        Function<String, SiteState> claimed = text -> new SiteState(
+                link.site(),
+                node,
+                before.complete(),
+                before.currentMillis(),
+                link.maxAge(),
+                before.cluster(),
+                before.revision(),
+                before.keys(),
+                before.leftOut(),
+                text,
+                copied,
+                link.scope().without(copied));
+        return write(List.of(), claimed.apply(problem.isEmpty() ? before.problem() : problem))
+                .exceptionallyCompose(failure -> unlessFull(failure, claimed.apply(FULL)))
+                // No room for the names of what is awaited: all reads fail until it is copied.
+                .exceptionallyCompose(failure -> unlessFull(
+                        failure, SiteState.begun(link.site(), node, before.currentMillis(), link.maxAge())));
+    }
+
+    private CompletionStage<CopyWriter> unlessFull(Throwable failure, SiteState shorter) {
+        return SiteFailure.isFull(failure) ? write(List.of(), shorter) : CompletableFuture.failedStage(failure);
+    }
+
+    /** Earlier releases do not say what they have copied. Of their copies, what has keys counts. */
+    private static CompletionStage<SiteScope> copiedOf(Kv kv, SiteState state, SiteScope named) {
+        SiteScope copied = state.copied();
+        if (copied != null || !state.complete()) {
+            return CompletableFuture.completedStage(Objects.requireNonNullElse(copied, SiteScope.NOTHING));
+        }
+        Bytes root = SiteKeys.copies(state.site());
+        return withKeys(kv, named.services(), name -> root.concat(InstanceCodec.prefix(name.equals("*") ? "" : name)))
+                .thenCombine(withKeys(kv, named.prefixes(), prefix -> root.concat(Bytes.of(prefix))), SiteScope::new);
+    }
+
+    private static CompletionStage<Set<String>> withKeys(Kv kv, Set<String> names, Function<String, Bytes> prefixOf) {
+        CompletionStage<Set<String>> all = CompletableFuture.completedStage(new TreeSet<>());
+        for (String name : names) {
+            Op.Range some = new Op.Range(KeyRange.prefix(prefixOf.apply(name)), 0, 1, true, false, false);
+            all = all.thenCompose(found -> kv.find(some, ReadMode.LINEARIZABLE).thenApply(read -> {
+                read.first().ifPresent(key -> found.add(name));
+                return found;
+            }));
+        }
+        return all;
     }
 
     SiteState state() {
@@ -92,7 +128,9 @@ final class CopyWriter {
         Bytes key = SiteKeys.state(next.site());
         List<Op> ops = new ArrayList<>(batch);
         Bytes value = next.encode();
-        ops.add(Op.put(key, value.concat(Bytes.of("\n" + " ".repeat(Math.max(0, STATE_BYTES - 1 - value.size()))))));
+        int length = STATE_BYTES + Math.max(0, next.scopeLines().length() - SCOPE_BYTES);
+        int padding = Math.max(0, length - 1 - value.size());
+        ops.add(Op.put(key, value.concat(Bytes.of("\n" + " ".repeat(padding)))));
         List<Compare> guards = List.of(leadership.guard(), Compare.unchangedSince(key, revision));
         return kv.commitSite(new Txn(guards, ops, List.of())).thenApply(done -> {
             if (!done.succeeded()) {

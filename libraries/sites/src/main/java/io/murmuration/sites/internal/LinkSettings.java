@@ -12,11 +12,13 @@ import io.murmuration.security.text.ShownText;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The settings of one link. {@code reference.conf} explains each value.
  *
- * @param ranges the keys that are copied, which do not overlap
+ * @param ranges the keys that are copied, which do not overlap, with services as they are spelled
  */
 public record LinkSettings(
         String site,
@@ -34,6 +36,7 @@ public record LinkSettings(
         boolean fixedAddresses,
         String keys,
         List<KeyRange> ranges,
+        SiteScope scope,
         Duration maxAge,
         long maxBytes) {
 
@@ -73,6 +76,9 @@ public record LinkSettings(
             read.refuseUnknown(new TreeSet<>(defaults.root().keySet()));
             links.add(of(explained(ROOT, () -> SiteKeys.checkedName(site)), read));
         }
+        if (links.stream().map(LinkSettings::site).distinct().count() < links.size()) {
+            throw new IllegalArgumentException(ROOT + " has a site twice: the case of its name does not count");
+        }
         return links;
     }
 
@@ -96,8 +102,9 @@ public record LinkSettings(
         if (maxBytes < 1_024) {
             throw read.bad("max-size", "1 KiB or more");
         }
+        SiteScope scope = new SiteScope(Set.copyOf(read.textsOrOne("services")), Set.copyOf(read.texts("prefixes")));
         return new LinkSettings(
-                site, addresses, read.onOff("fixed-addresses"), keys, ranges(root, read), maxAge, maxBytes);
+                site, addresses, read.onOff("fixed-addresses"), keys, ranges(root, read), scope, maxAge, maxBytes);
     }
 
     private static <T> T explained(String key, Supplier<T> check) {

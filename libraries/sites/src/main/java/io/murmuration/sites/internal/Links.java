@@ -8,8 +8,8 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.services.ServicesSettings;
-import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.internal.Members;
+import io.murmuration.services.internal.OwnLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +52,7 @@ public final class Links {
                     LinkSettings.ROOT);
             return;
         }
+        links.forEach(link -> OwnLinks.of(system).add(link.site(), link.scope()));
         Members members = Members.of(Membership.get(system), true);
         members.whenJoined(() -> {
             Home home = new Home(coordination.kv(), members.view().self(), wallMillis(system));
@@ -76,8 +77,7 @@ public final class Links {
                         .orElse(null);
                 if (link == null) {
                     gaps.add(names + " has no such site");
-                } else if (!service.equals("*")
-                        && link.ranges().stream().noneMatch(range -> range.contains(InstanceCodec.prefix(service)))) {
+                } else if (!service.equals("*") && !link.scope().hasService(service)) {
                     gaps.add(names + "." + site + ".services lacks " + service);
                 }
             }

@@ -10,8 +10,8 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
-import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -59,8 +60,11 @@ final class Pull {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<WatchHandle> watches = new ArrayList<>();
 
+    /** What it reads at the site. */
+    private List<KeyRange> ranges = List.of();
+
     /** The revision that the watch of each range has passed. */
-    private final long[] passed;
+    private long[] passed = new long[0];
 
     /** For each range of which a page is on its way: the keys of which its watch has told since. */
     private final Map<Integer, Set<Bytes>> overtaken = new HashMap<>();
@@ -87,15 +91,18 @@ final class Pull {
         this.source = source;
         this.writer = writer;
         backlog = new Backlog(link);
-        passed = new long[link.ranges().size()];
     }
 
     /** Starts. The result fails with the reason for which it has ended, unless it was stopped. */
     CompletionStage<Void> start() {
-        then(mark(), mark -> {
-            reached = mark;
-            follow();
-            readSite();
+        then(far(Spellings.ranges(link, source.kv())), found -> {
+            ranges = found;
+            passed = new long[found.size()];
+            then(mark(), mark -> {
+                reached = mark;
+                follow();
+                readSite();
+            });
         });
         return ended;
     }
@@ -144,7 +151,7 @@ final class Pull {
 
     private CompletionStage<Mark> mark() {
         long millis = home.wallMillis().getAsLong();
-        Op.Range nothing = new Op.Range(KeyRange.single(link.ranges().get(0).from()), 0, 1, true, true, false);
+        Op.Range nothing = new Op.Range(KeyRange.single(ranges.get(0).from()), 0, 1, true, true, false);
         return far(source.kv()
                 .get()
                 .find(nothing, ReadMode.LINEARIZABLE)
@@ -154,8 +161,8 @@ final class Pull {
     private void readSite() {
         Queue<Integer> services = new ArrayDeque<>();
         Queue<Integer> prefixes = new ArrayDeque<>();
-        for (KeyRange range : link.ranges()) {
-            (range.from().startsWith(InstanceCodec.prefix("")) ? services : prefixes).add(unread++);
+        for (KeyRange range : ranges) {
+            (Spellings.isOfServices(range) ? services : prefixes).add(unread++);
         }
         readNext(prefixes);
         for (int i = 0; i < SERVICES_AT_ONCE; i++) {
@@ -166,7 +173,7 @@ final class Pull {
     private void readNext(Queue<Integer> places) {
         Integer place = places.poll();
         if (place != null) {
-            readSite(place, link.ranges().get(place), () -> {
+            readSite(place, ranges.get(place), () -> {
                 if (--unread == 0) {
                     readCopy(KeyRange.prefix(SiteKeys.copies(link.site())));
                 } else {
@@ -212,7 +219,7 @@ final class Pull {
 
     private void follow() {
         Arrays.fill(passed, reached.revision());
-        for (KeyRange range : link.ranges()) {
+        for (KeyRange range : ranges) {
             int place = watches.size();
             WatchSpec spec = WatchSpec.of(range).from(reached.revision() + 1);
             watches.add(source.kv().get().watch(spec, event -> step(() -> hear(place, event))));
@@ -300,15 +307,23 @@ final class Pull {
                     revision,
                     backlog.keys(),
                     backlog.leftOut(),
-                    ""));
+                    "",
+                    link.scope(),
+                    SiteScope.NOTHING));
         }
     }
 
     /** @param after what holds when the round is over */
     private void writeRound(SiteState after) {
         List<Op> batch = backlog.nextBatch();
-        boolean isLast = backlog.isRoundOver();
-        writer.write(batch, isLast ? after : writer.state())
+        SiteState before = writer.state();
+        SiteScope had = Objects.requireNonNullElse(before.copied(), SiteScope.NOTHING);
+        boolean hasScope = had.equals(link.scope());
+        // Readers follow keys and state apart, so new parts are announced after their last keys.
+        boolean isLast = backlog.isRoundOver() && (hasScope || batch.isEmpty());
+        // The round deletes what the link no longer names.
+        SiteState meanwhile = hasScope ? before : before.with(had.sharedWith(link.scope()), link.scope());
+        writer.write(batch, isLast ? after : meanwhile)
                 .whenComplete((done, failure) -> step(() -> {
                     if (failure != null && !(SiteFailure.isFull(failure) && backlog.takeBack(batch))) {
                         ended.completeExceptionally(failure);

@@ -124,8 +124,7 @@ public final class Unlinking {
     /** Marks a copy as incomplete, so that readers refuse it, and then removes it. */
     private static CompletionStage<Void> withdraw(Kv kv, SiteState state, long revision) {
         Bytes key = SiteKeys.state(state.site());
-        SiteState going =
-                new SiteState(state.site(), state.node(), false, state.currentMillis(), state.maxAge(), 0, 0, 0, 0, "");
+        SiteState going = SiteState.begun(state.site(), state.node(), state.currentMillis(), state.maxAge());
         return kv.commitSite(Txn.onlyIf(Compare.unchangedSince(key, revision), Op.put(key, going.encode())))
                 .thenCompose(done -> done.succeeded()
                         ? remove(kv, state.site(), done.revision())

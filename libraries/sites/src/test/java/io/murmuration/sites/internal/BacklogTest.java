@@ -142,7 +142,7 @@ class BacklogTest {
                         "services = [s], max-age = 1 s", "west.max-age",
                         "services = [s], keys = no-such.keys", "west.keys",
                         "service = [s]", "did you mean murmuration.sites.west.services",
-                        "services = [s] }, murmuration.sites.West { addresses = x", "the name of a site")
+                        "services = [s] }, murmuration.sites.addr { addresses = x", "the name of a site")
                 .forEach((settings, message) -> assertThatThrownBy(() -> link(settings))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining(message));

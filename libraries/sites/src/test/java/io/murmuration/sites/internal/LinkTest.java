@@ -23,6 +23,7 @@ import io.murmuration.services.api.Balancing;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.SiteState;
+import io.murmuration.sites.SiteKv;
 import io.murmuration.sites.SiteStatus;
 import io.murmuration.sites.Sites;
 import io.murmuration.testkit.cluster.Cluster;
@@ -449,6 +450,60 @@ class LinkTest {
         assertThatThrownBy(() ->
                         east.await(Sites.get(any(east).system()).kv("west").list("prices/")))
                 .hasMessageContaining("has not been copied yet");
+    }
+
+    @Test
+    void whatIsAddedToALinkIsUnavailableUntilItIsCopied() {
+        west.await(kv(west).put("prices/tea", "3"));
+        west.await(kv(west).put("wages/ann", "9"));
+        link(east.node(3));
+        awaitEqual();
+        west.faults().isolate(west.node(3));
+        east.faults().crash(east.node(3));
+        east.faults().restart(east.node(3));
+        more = "murmuration.sites.west { prefixes += \"wages/\", services += search }";
+        link(east.node(3));
+
+        // The node with the settings knows at once, and the others when it has begun to copy.
+        for (int node : List.of(3, 1)) {
+            ActorSystem<?> system = east.node(node).system();
+            SiteKv copy = Sites.get(system).kv("West");
+            assertThat(List.<CompletionStage<?>>of(
+                            copy.get("wages/ann"),
+                            copy.list(""),
+                            Services.get(system).site("west").find("search")))
+                    .allSatisfy(read ->
+                            assertThatThrownBy(() -> east.await(read)).hasMessageContaining("not been copied yet"));
+            assertThat(east.await(priceOfTea(system))).isPresent();
+            await("it is named", () -> status().problem().startsWith("not copied yet: service search, prefix 'wages/'"));
+        }
+
+        west.faults().heal();
+        await("all is copied", () -> status().problem().isEmpty());
+        assertThat(east.await(Sites.get(any(east).system()).kv("west").list(""))).hasSize(2);
+    }
+
+    @Test
+    void ofTheCopyOfAnEarlierReleaseOnlyWhatHasKeysCountsAsCopied() {
+        Txn earlier = Txn.of(Op.put("/_site/west", "complete=1"), Op.put("/_sites/west/prices/tea", "3"));
+        east.await(kv(east).commitSite(earlier));
+        west.faults().isolate(west.node(3));
+        link(east.node(3));
+
+        await("it is named", () -> status().problem().equals("not copied yet: service billing"));
+        assertThat(east.await(priceOfTea(any(east).system()))).isPresent();
+    }
+
+    @Test
+    void theCaseOfAServiceDoesNotCount() {
+        for (String name : List.of("Billing", "bILLING", "Billing2", "bank")) {
+            west.await(Services.get(west.node(1).system())
+                    .register(ServiceDefinition.of(name, 80))
+                    .registered());
+        }
+        linkAll();
+
+        assertThat(keys(east, "/_sites/west//_services/")).containsOnlyKeys("Billing/node-1:80", "bILLING/node-1:80");
     }
 
     @Test

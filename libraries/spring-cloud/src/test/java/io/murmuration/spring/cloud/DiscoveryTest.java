@@ -19,6 +19,7 @@ import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
 import io.murmuration.spring.MurmurationAutoConfiguration;
 import java.net.URI;
@@ -117,7 +118,7 @@ class DiscoveryTest {
                     "billing", "a", "10.0.2.1", 80, Map.of(), "alpha", 1, Health.PASSING, ""));
             Function<Long, Op> copiedAt = millis -> Op.put(
                     SiteKeys.state("west"),
-                    new SiteState("west", "", true, millis, Duration.ofHours(1), 1, 1, 2, 0, "").encode());
+                    new SiteState("west", "", true, millis, Duration.ofHours(1), 1, 1, 2, 0, "", null, SiteScope.NOTHING).encode());
             kv.commitSite(Txn.of(
                             copiedAt.apply(System.currentTimeMillis()),
                             Op.put(Bytes.of("/_sites/west//_services/billing/a"), far),

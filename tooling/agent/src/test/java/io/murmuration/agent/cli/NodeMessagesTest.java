@@ -55,7 +55,7 @@ class NodeMessagesTest {
                 "--consul 127.0.0.1:0 | --consul needs a store | add --data DIR, --memory, --transient or --client",
                 "--consul 0.0.0.0:0 --memory | murmuration.consul.bind.host | --keys FILE or --insecure",
                 "--consul-datacenter east --memory | --consul-datacenter needs | --consul HOST:PORT",
-                "--consul 127.0.0.1:0 --consul-datacenter a.b --memory | small letters | --consul-datacenter NAME",
+                "--consul 127.0.0.1:0 --consul-datacenter a.b --memory | and underscores | --consul-datacenter NAME",
                 "--bind [::1] | --bind | the port is missing",
                 "--bind 127.0.0.1:99999 | --bind | port must be from 1 to 65535",
                 "--seed 127.0.0.1 | --seed | the port is missing",

@@ -21,7 +21,7 @@ final class SiteRoutes {
             long now = System.currentTimeMillis();
             sites.addObject()
                     .put("name", state.site())
-                    .put("state", !state.complete() ? "not copied" : state.isFresh(now) ? "fresh" : "too old")
+                    .put("state", !state.isWhole() ? "not copied" : state.isFresh(now) ? "fresh" : "too old")
                     .put("age_ms", state.age(now).toMillis())
                     .put("max_age_ms", state.maxAge().toMillis())
                     .put("node", state.node())
@@ -29,7 +29,7 @@ final class SiteRoutes {
                     .put("revision", state.revision())
                     .put("keys", state.keys())
                     .put("left_out", state.leftOut())
-                    .put("problem", state.problem());
+                    .put("problem", state.explanation());
         }
         return Answer.json(200, json);
     }

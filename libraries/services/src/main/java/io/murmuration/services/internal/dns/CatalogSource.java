@@ -9,6 +9,7 @@ import io.murmuration.services.internal.Members;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Answers from a copy of the catalogue. Thread-safe. */
 public final class CatalogSource implements DnsAnswers.Source {
@@ -97,42 +99,53 @@ public final class CatalogSource implements DnsAnswers.Source {
     }
 
     @Override
+    public boolean lacks(String service) {
+        return copy.awaits(service) && !has(service);
+    }
+
+    @Override
     public Optional<DnsAnswers.Source> site(String name) {
-        return copy.sites()
-                .of(name)
-                .map(instances -> new Site(instances, copy.sites().isCopied(name)));
+        Optional<CatalogCopy> instances = copy.sites().of(name);
+        return instances.isPresent() || copy.sites().isNamed(name)
+                ? Optional.of(new Site(name, instances.orElse(null)))
+                : Optional.empty();
     }
 
     /** Answers from the copy of a linked site, however old that is. */
     private final class Site implements DnsAnswers.Source {
 
-        private final CatalogCopy instances;
-        private final boolean isCopied;
+        private final String name;
 
-        Site(CatalogCopy instances, boolean isCopied) {
+        /** Null while only the settings of this node name the site. */
+        private final @Nullable CatalogCopy instances;
+
+        Site(String name, @Nullable CatalogCopy instances) {
+            this.name = name;
             this.instances = instances;
-            this.isCopied = isCopied;
         }
 
         @Override
-        public boolean isPartial() {
-            return !isCopied;
+        public boolean lacks(String service) {
+            return instances == null
+                    || !copy.sites().isCopied(name)
+                    || copy.sites().awaits(name, service);
         }
 
         @Override
         public boolean knows(String service) {
-            return instances.isComplete();
+            return instances == null || instances.isComplete();
         }
 
         @Override
         public boolean has(String service) {
-            return !instances.spellings(service).isEmpty();
+            return instances != null && !instances.spellings(service).isEmpty();
         }
 
         @Override
         public List<ServiceInstance> inRotation(String service) {
-            return instances.spellings(service).stream()
-                    .flatMap(name -> instances.inRotation(name).stream())
+            CatalogCopy known = Objects.requireNonNull(instances);
+            return known.spellings(service).stream()
+                    .flatMap(spelling -> known.inRotation(spelling).stream())
                     .toList();
         }
 

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
@@ -80,8 +81,8 @@ final class DnsAnswers {
         /** Returns the addresses of a host that an instance names; none if it has none. */
         CompletionStage<List<InetAddress>> addresses(String host);
 
-        /** Returns whether it is of a site whose first copy is not complete. */
-        default boolean isPartial() {
+        /** Returns whether a service would come from a linked site, and is not copied yet. */
+        default boolean lacks(String service) {
             return false;
         }
 
@@ -110,6 +111,8 @@ final class DnsAnswers {
     private static final int LARGEST_UDP = 1_232;
 
     private static final int TCP_BYTES = 65_535;
+
+    private static final Pattern HOST = Pattern.compile("[\\w-][\\w.-]*");
 
     private static final Name ZONE = name("murmuration.");
     private static final Name SERVICES = name("service.murmuration.");
@@ -226,7 +229,7 @@ final class DnsAnswers {
         if (!isBehind && !from.knows(service)) {
             return CompletableFuture.completedStage(Optional.empty());
         }
-        if (isBehind || (!service.isEmpty() && from.isPartial())) {
+        if (isBehind || (!service.isEmpty() && from.lacks(service))) {
             response.getHeader().unsetFlag(Flags.AA);
             response.getHeader().setRcode(Rcode.SERVFAIL);
             return CompletableFuture.completedStage(Optional.of(response));
@@ -371,13 +374,17 @@ final class DnsAnswers {
             hasAddress |= !found.isEmpty();
             if (isForPorts(question)) {
                 @Nullable InetAddress literal = literal(place.host());
-                Name target = literal == null ? host(place.host()) : encoded(literal);
-                answers.add(new SRVRecord(asked, DClass.IN, ttl, 1, 1, place.port(), target));
-                found.forEach(address -> additional.add(addressRecord(target, address, Type.ANY)));
+                Optional<Name> target = literal == null ? host(place.host()) : Optional.of(encoded(literal));
+                target.ifPresent(name -> {
+                    answers.add(new SRVRecord(asked, DClass.IN, ttl, 1, 1, place.port(), name));
+                    found.forEach(address -> additional.add(addressRecord(name, address, Type.ANY)));
+                });
             } else if (!hasOnlyPorts(asked)) {
                 found.forEach(address -> answers.add(addressRecord(asked, address, type)));
                 if (found.isEmpty() && (type == Type.A || type == Type.AAAA || type == Type.CNAME)) {
-                    alias = new CNAMERecord(asked, DClass.IN, ttl, host(place.host()));
+                    alias = host(place.host())
+                            .<Record>map(name -> new CNAMERecord(asked, DClass.IN, ttl, name))
+                            .orElse(alias);
                 }
             }
         }
@@ -403,11 +410,12 @@ final class DnsAnswers {
         return four ? new ARecord(owner, DClass.IN, ttl, address) : new AAAARecord(owner, DClass.IN, ttl, address);
     }
 
-    private static Name host(String text) {
+    /** Returns the name of a host; empty if DNS cannot name it, such as the path of a socket. */
+    private static Optional<Name> host(String text) {
         try {
-            return Name.fromString(text, Name.root);
+            return HOST.matcher(text).matches() ? Optional.of(Name.fromString(text, Name.root)) : Optional.empty();
         } catch (TextParseException e) {
-            return SERVER;
+            return Optional.empty();
         }
     }
 

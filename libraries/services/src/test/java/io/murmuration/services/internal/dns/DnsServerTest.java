@@ -118,6 +118,16 @@ class DnsServerTest {
     }
 
     @Test
+    void anAddressThatIsNoNameOfDnsIsLeftOut() throws IOException {
+        List.of("a..b", "x".repeat(70), "%2Frun%2Fweb.sock").forEach(address -> add("odd", address, 80));
+        assertThat(answers("odd.service.murmuration.", Type.A)).isEmpty();
+
+        add("odd", "web_1", 80);
+        assertThat(answers("odd.service.murmuration.", Type.A)).containsExactly("web_1.");
+        assertThat(answers("odd.service.murmuration.", Type.SRV)).containsExactly("1 1 80 web_1.");
+    }
+
+    @Test
     void aServiceHasAddresses() throws IOException {
         assertThat(answers("billing.service.murmuration.", Type.A)).containsExactly("10.0.0.1", "10.0.0.2");
         assertThat(answers("BILLING.Service.Murmuration.", Type.AAAA)).containsExactly("0:0:0:0:0:0:0:1");

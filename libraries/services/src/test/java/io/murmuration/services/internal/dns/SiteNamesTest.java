@@ -12,7 +12,9 @@ import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
+import io.murmuration.services.internal.OwnLinks;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +49,7 @@ class SiteNamesTest {
                 .commitSite(Txn.of(
                         Op.put(
                                 SiteKeys.state(site),
-                                new SiteState(site, "", true, now, maxAge, 1, 1, 1, 0, "").encode()),
+                                new SiteState(site, "", true, now, maxAge, 1, 1, 1, 0, "", null, SiteScope.NOTHING).encode()),
                         Op.put(
                                 SiteKeys.copies(site).concat(InstanceCodec.key("Web_App", "a")),
                                 InstanceCodec.encode(instance)))));
@@ -106,7 +109,7 @@ class SiteNamesTest {
 
     @Test
     void aSiteThatIsNotCopiedYetIsAFailureAndNoMissingName(Cluster cluster) throws IOException {
-        SiteState begun = new SiteState("west", "", false, 0, Duration.ofHours(1), 0, 0, 0, 0, "");
+        SiteState begun = new SiteState("west", "", false, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
         cluster.await(
                 cluster.node(1).coordination().kv().commitSite(Txn.of(Op.put(SiteKeys.state("west"), begun.encode()))));
         assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("failure");
@@ -114,5 +117,20 @@ class SiteNamesTest {
 
         copy(cluster, "west", "10.0.2.1", Duration.ofHours(1));
         assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("10.0.2.1");
+    }
+
+    @Test
+    void aServiceThatWasAddedToALinkIsAFailureUntilItIsCopied(Cluster cluster) throws IOException {
+        OwnLinks.of(cluster.node(1).system()).add("west", new SiteScope(Set.of("web_app", "old"), Set.of()));
+        assertThat(ask(cluster, "old.service.west", Type.A)).isEqualTo("failure");
+
+        SiteScope copied = new SiteScope(Set.of("old"), Set.of());
+        SiteState state = new SiteState("west", "", true, 0, Duration.ZERO, 0, 0, 0, 0, "", copied, SiteScope.NOTHING);
+        cluster.await(
+                cluster.node(1).coordination().kv().commitSite(Txn.of(Op.put(SiteKeys.state("west"), state.encode()))));
+
+        assertThat(ask(cluster, "old.service.west", Type.A)).isEqualTo("no such name");
+        assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("failure");
+        assertThat(ask(cluster, "web_app.service", Type.A)).isEqualTo("failure");
     }
 }

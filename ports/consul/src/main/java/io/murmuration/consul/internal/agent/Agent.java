@@ -50,6 +50,9 @@ public final class Agent {
     /** That of a failure waits longer, since a kill must not undo it. */
     private static final Duration FAILURE = Duration.ofSeconds(3);
 
+    /** With the outputs of its checks, an instance of this size still fits into a value. */
+    private static final int RECORD_BYTES = 512 << 10;
+
     private final Services services;
     private final Maintenances maintenances;
     private final Room room;
@@ -157,7 +160,7 @@ public final class Agent {
                 .thenCompose(allowed -> change(
                         description.id(),
                         sender,
-                        "register",
+                        named,
                         before -> new Kept(description, before == null ? List.of() : before.checks())
                                 .only(check -> !replacesChecks || named.contains(check))
                                 .with(description.checks(), client)));
@@ -175,7 +178,7 @@ public final class Agent {
                 .thenCompose(allowed -> change(
                         id,
                         sender,
-                        "register",
+                        Set.of(check.id()),
                         before -> Optional.ofNullable(before)
                                 .orElseThrow(() -> unknown)
                                 .with(List.of(check), client)));
@@ -188,7 +191,7 @@ public final class Agent {
                 : change(
                         own.description.id(),
                         sender,
-                        "register",
+                        Set.of(),
                         before -> before == null ? null : before.only(other -> !other.equals(check)));
     }
 
@@ -197,7 +200,7 @@ public final class Agent {
                 instances.containsKey(id)
                         || entry(id).filter(entry -> !entry.isFromPort()).isEmpty(),
                 Refusal.quoted(id) + " was not registered at Consul's port: remove it where it was registered");
-        return change(id, sender, "deregister", before -> null);
+        return change(id, sender, Set.of(), before -> null);
     }
 
     private CompletionStage<Void> allow(List<CheckDefinition> checks, InetAddress client) {
@@ -212,10 +215,11 @@ public final class Agent {
      * Changes the registration of an id, and waits until clients of this node see that.
      *
      * @param sender null for the node itself
+     * @param named the ids of the checks that the change registers, whose times begin anew
      * @param edit null stands for no registration
      */
     private CompletionStage<Void> change(
-            String id, @Nullable Sender sender, String action, Function<@Nullable Kept, @Nullable Kept> edit) {
+            String id, @Nullable Sender sender, Set<String> named, Function<@Nullable Kept, @Nullable Kept> edit) {
         List<CompletableFuture<?>> seen = new ArrayList<>();
         return records.inTurn(id, () -> {
                     LocalInstance own = instances.get(id);
@@ -226,8 +230,10 @@ public final class Agent {
                                 Kept before = current(id);
                                 Kept after = edit.apply(before);
                                 return keep(id, before, after).thenAccept(kept -> {
+                                    renew(id, named);
                                     seen.add(make(id, after).toCompletableFuture());
                                     if (sender != null && (before != null || after != null)) {
+                                        String action = after == null ? "deregister" : "register";
                                         sender.did(action, "instance " + Refusal.quoted(id));
                                     }
                                 });
@@ -241,6 +247,15 @@ public final class Agent {
                 .thenAccept(inTime -> {});
     }
 
+    private void renew(String id, Set<String> named) {
+        LocalInstance own = instances.get(id);
+        if (own != null && !isClosed) {
+            own.checks.values().stream()
+                    .filter(check -> named.contains(check.definition().id()))
+                    .forEach(RunningCheck::renew);
+        }
+    }
+
     private CompletionStage<Void> keep(String id, @Nullable Kept before, @Nullable Kept after) {
         if (after == null) {
             return before == null && !records.isOutdated(id) ? PortThread.done() : records.write(id, null);
@@ -249,6 +264,9 @@ public final class Agent {
         if (before != null && before.encode().equals(record) && !records.isOutdated(id)) {
             return PortThread.done();
         }
+        Refusal.require(
+                record.size() <= RECORD_BYTES,
+                "the instance takes " + record.size() + " bytes with its checks, the limit is " + RECORD_BYTES);
         // The stored form has all defaults, so it may be beyond a limit that the request was not.
         var unused = Kept.decode(record);
         Description description = after.description();
@@ -315,7 +333,6 @@ public final class Agent {
         own.checks.clear();
         for (Kept.Check each : kept.checks()) {
             RunningCheck known = before.get(each.definition().id());
-            // A program that registers again and again must not keep a TTL from running out.
             boolean goesOn = known != null
                     && known.definition().equals(each.definition())
                     && known.client().equals(each.client());
@@ -399,10 +416,8 @@ public final class Agent {
         @Override
         public void failedForGood(RunningCheck check) {
             String id = own.description.id();
-            change(id, null, "", before -> {
-                        if (!own.checks.containsValue(check)
-                                || !own.equals(instances.get(id))
-                                || check.result().health() != Health.CRITICAL) {
+            change(id, null, Set.of(), before -> {
+                        if (!check.hasFailedForGood()) {
                             return before;
                         }
                         LOG.info(

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * An instance as a client has registered it.
@@ -36,13 +35,10 @@ public record Description(
 
     /** Reads the body of {@code agent/service/register}. */
     public static Description parse(Fields fields) {
-        if (fields.has("Kind", "Proxy", "Connect")) {
+        if (fields.has("Proxy", "Connect") || !Set.of("", "typical").contains(fields.text("Kind"))) {
             throw Refusal.unsupported("Connect, Consul's service mesh", "");
-        } else if (Stream.of("Namespace", "Partition")
-                .map(fields::text)
-                .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {
-            throw Refusal.unsupported("namespaces and partitions", "");
         }
+        CheckDefinition.requireDefaultNamespace(fields);
         String name = fields.text("Name", CheckDefinition.NAME);
         Refusal.require(!name.isEmpty(), "Missing service name");
         String id = fields.text("ID", CheckDefinition.NAME);
@@ -54,8 +50,8 @@ public record Description(
         try {
             definition = new ServiceDefinition(
                     ServiceNames.inCatalogue(name),
-                    idInCatalogue(id),
-                    address.replaceFirst("^\\[(.*)]$", "$1"),
+                    escaped(id, "%"),
+                    addressInCatalogue(address),
                     fields.number("Port"),
                     meta(fields),
                     List.of(),
@@ -68,19 +64,24 @@ public record Description(
         return description;
     }
 
-    /** The ids of the catalogue have up to 128 visible ASCII characters. */
-    private static String idInCatalogue(String id) {
+    /** Consul takes any text as an address, such as a URL or the path of a socket. */
+    private static String addressInCatalogue(String address) {
+        return escaped(address.replaceFirst("^\\[(.*)]$", "$1"), "/[]");
+    }
+
+    /** Returns at most 128 visible ASCII characters without these, as the catalogue needs them. */
+    private static String escaped(String text, String these) {
         StringBuilder visible = new StringBuilder();
-        for (byte each : id.getBytes(StandardCharsets.UTF_8)) {
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
             visible.append(
-                    each > ' ' && each < 0x7f && each != '%'
+                    each > ' ' && each < 0x7f && these.indexOf(each) < 0
                             ? String.valueOf((char) each)
                             : String.format(Locale.ROOT, "%%%02X", each));
         }
         if (visible.length() <= CATALOGUE_ID) {
             return visible.toString();
         }
-        String hash = "%-" + UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8));
+        String hash = "%-" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
         return visible.substring(0, CATALOGUE_ID - hash.length()) + hash;
     }
 
@@ -115,9 +116,6 @@ public record Description(
             more.putObject("Weights").put("Passing", passing).put("Warning", warning);
         }
         JsonNode tagged = fields.object("TaggedAddresses");
-        Refusal.require(
-                tagged.toString().length() <= CheckDefinition.TEXT,
-                "TaggedAddresses has more than " + CheckDefinition.TEXT + " characters");
         tagged.fieldNames().forEachRemaining(tag -> {
             Fields at = new Fields(tagged.get(tag));
             more.withObjectProperty("TaggedAddresses")

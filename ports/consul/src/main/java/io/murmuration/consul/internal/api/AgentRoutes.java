@@ -42,6 +42,8 @@ public final class AgentRoutes {
      */
     private static final String VERSION = "1.7.3";
 
+    private static final String REVISION = "murmuration";
+
     private static final List<KeyRange> ALL = List.of(Sender.service(""));
 
     private final Agent agent;
@@ -187,7 +189,7 @@ public final class AgentRoutes {
                 .put("Datacenter", view.datacenter())
                 .put("NodeName", node.name())
                 .put("NodeID", node.id())
-                .put("Revision", "murmuration")
+                .put("Revision", REVISION)
                 .put("Server", true)
                 .put("Version", VERSION);
         json.putObject("DebugConfig");
@@ -214,7 +216,7 @@ public final class AgentRoutes {
                 .<ObjectNode>setAll((ObjectNode) Json.of(member.tags().values()))
                 .put("dc", view.datacenter())
                 .put("role", "node")
-                .put("build", VERSION)
+                .put("build", VERSION + ":" + REVISION)
                 .put("vsn", "2");
         // Some clients insist on the versions of Serf's protocols.
         json.put("ProtocolMin", 1).put("ProtocolMax", 5).put("ProtocolCur", 2);

@@ -15,6 +15,7 @@ import io.murmuration.consul.internal.catalog.InstanceEntry;
 import io.murmuration.consul.internal.catalog.NodeEntry;
 import io.murmuration.consul.internal.catalog.ServiceNames;
 import io.murmuration.services.api.Health;
+import io.murmuration.services.catalog.SiteScope;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,14 +55,17 @@ public final class CatalogRoutes {
         routes.add("GET", "catalog/nodes", call -> read(call, Indexes.NODES, "", CatalogRoutes::nodes));
         routes.add("GET", "catalog/services", call -> read(call, Indexes.SERVICES, "", CatalogRoutes::services));
         routes.add(
-                "GET", "catalog/service/", call -> ofService(call, entries -> entries.map(InstanceEntry::forCatalog)));
+                "GET",
+                "catalog/service/",
+                call -> ofService(call, entries -> tagged(call, entries).map(InstanceEntry::forCatalog)));
         routes.add("GET", "catalog/node/", call -> ofNode(call, (view, name) -> node(view, name, true)));
         routes.add("GET", "catalog/node-services/", call -> ofNode(call, (view, name) -> node(view, name, false)));
         routes.add("GET", "health/service/", call -> {
             boolean onlyPassing = call.request().isOn("passing");
             return ofService(
                     call,
-                    entries -> entries.filter(entry -> !onlyPassing || entry.health() == Health.PASSING)
+                    entries -> tagged(call, entries)
+                            .filter(entry -> !onlyPassing || entry.health() == Health.PASSING)
                             .map(InstanceEntry::forHealth));
         });
         routes.add(
@@ -87,15 +91,16 @@ public final class CatalogRoutes {
 
     private CompletionStage<Answer> ofService(Call call, Function<Stream<InstanceEntry>, Stream<byte[]>> elements) {
         String name = ServiceNames.inCatalogue(call.name("service name"));
-        List<String> tags = tagsOf(call.request());
         return read(
                 call,
                 Indexes.service(name),
                 name,
-                view -> Body.array(
-                        elements.apply(view.ofService(name).stream().filter(entry -> entry.hasTags(tags)))
-                                .toList(),
-                        true));
+                view -> Body.array(elements.apply(view.ofService(name).stream()).toList(), true));
+    }
+
+    private static Stream<InstanceEntry> tagged(Call call, Stream<InstanceEntry> entries) {
+        List<String> tags = tagsOf(call.request());
+        return entries.filter(entry -> entry.hasTags(tags));
     }
 
     private static List<String> tagsOf(Request request) {
@@ -114,12 +119,13 @@ public final class CatalogRoutes {
      */
     private CompletionStage<Answer> read(Call call, String subject, String service, Function<CatalogView, Body> body) {
         Request request = call.request();
+        SiteScope.Wanted wanted = SiteScope.Wanted.service(service);
         return datacenters
-                .viewOf(request)
+                .viewOf(request, wanted)
                 .thenCompose(view -> mayRead(call, view, service)
                         .thenCompose(allowed -> request.has("consistent") ? view.caughtUp(service) : PortThread.done())
                         .thenCompose(current -> view.indexes().await(subject, request))
-                        .thenCompose(due -> datacenters.siteOf(request))
+                        .thenCompose(due -> datacenters.siteOf(request, wanted))
                         .thenCompose(due -> {
                             Answer answer = made(request, view, subject, body);
                             // While a query waits, a right may be taken away and a service may

@@ -93,14 +93,11 @@ public final class StatusRoutes {
      * voters.
      */
     CompletionStage<Answer> answer(Request request, boolean onlyLeader) {
-        return datacenters
-                .siteOf(request)
-                .thenCompose(site -> {
-                    if (!site.isEmpty()) {
-                        throw Refusal.unsupported("the status of another site", "ask a node of " + site);
-                    }
-                    return status();
-                })
+        // The sender is unknown, so the refusal names no site and is the same for a linked one.
+        if (!datacenters.isHere(request)) {
+            throw new Refusal(500, "No path to datacenter: a node has only the status of its own site");
+        }
+        return status()
                 .thenApply(status -> {
                     List<GroupStatus.ReplicaStatus> replicas =
                             status.map(GroupStatus::replicas).orElse(List.of());

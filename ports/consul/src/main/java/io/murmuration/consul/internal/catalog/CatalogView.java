@@ -4,6 +4,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.membership.member.Member;
@@ -12,7 +13,9 @@ import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
 import io.murmuration.services.catalog.Rotation;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.internal.CatalogCopy;
 import io.murmuration.services.internal.Members;
+import io.murmuration.services.internal.UnknownMembers;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,12 @@ public final class CatalogView implements AutoCloseable {
 
     /** Null for the copy of a linked site, whose nodes are no members here. */
     private final @Nullable Members members;
+
+    private final @Nullable UnknownMembers unknown;
+    private final Timing timing;
+
+    /** Completed when it is known which members of the first read are alive. */
+    private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     private final RangeCopy catalogue;
     private final @Nullable RangeCopy maintenance;
@@ -82,6 +92,8 @@ public final class CatalogView implements AutoCloseable {
         this.datacenter = datacenter;
         this.root = root;
         this.members = members;
+        unknown = members == null ? null : new UnknownMembers(members);
+        timing = kv.timing();
         indexes = new Indexes(thread);
         catalogue = new RangeCopy(kv, root.concat(InstanceCodec.prefix("")), thread, this::changed);
         maintenance = members == null
@@ -102,7 +114,9 @@ public final class CatalogView implements AutoCloseable {
 
     /** Completed when the view is complete. */
     public CompletionStage<Void> ready() {
-        return maintenance == null ? catalogue.ready() : catalogue.ready().thenCompose(read -> maintenance.ready());
+        return maintenance == null
+                ? catalogue.ready()
+                : catalogue.ready().thenCompose(read -> maintenance.ready()).thenCompose(read -> settled);
     }
 
     public boolean isComplete() {
@@ -130,6 +144,14 @@ public final class CatalogView implements AutoCloseable {
         if (!hasBegun) {
             hasBegun = true;
             indexes.begin(revision);
+            if (unknown != null) {
+                unknown.find(
+                        keys.stream()
+                                .flatMap(key -> Stream.ofNullable(catalogue.get(key)))
+                                .flatMap(entry -> CatalogCopy.decoded(entry).stream()),
+                        timing,
+                        membersMoved);
+            }
         }
         Set<Bytes> instances = new LinkedHashSet<>();
         for (Bytes stored : keys) {
@@ -201,8 +223,11 @@ public final class CatalogView implements AutoCloseable {
             }
         }
         touched.forEach(name -> updateNode(name, subjects));
-        indexes.raise(subjects, revision, subject -> bySubject.containsKey(subject) || !subject.contains(" "));
+        indexes.raise(subjects, revision);
         listener.run();
+        if (unknown == null || !unknown.areAwaited()) {
+            settled.complete(null);
+        }
     }
 
     private static List<String> subjectsOf(InstanceEntry entry) {
@@ -221,8 +246,16 @@ public final class CatalogView implements AutoCloseable {
         }
         heapBytes.merge(
                 entry.node().name(), step * entry.heapBytes(), (old, more) -> old + more == 0 ? null : old + more);
-        subjects.addAll(subjectsOf(entry));
-        subjects.add(Indexes.CHECKS);
+        indexes.count(Indexes.SERVICES, entry.definitionHash(), step);
+        count(subjectsOf(entry), entry.hash(), step, subjects);
+    }
+
+    /** Adds a part to some subjects and to that of all checks, or takes it away. */
+    private void count(List<String> own, long part, int step, Set<String> changed) {
+        Stream.concat(own.stream(), Stream.of(Indexes.CHECKS)).forEach(subject -> {
+            indexes.count(subject, part, step);
+            changed.add(subject);
+        });
     }
 
     private static @Nullable Integer sum(int one, int other) {
@@ -235,7 +268,9 @@ public final class CatalogView implements AutoCloseable {
                 : streamOfNode(name).map(InstanceEntry::node).findFirst().orElse(null);
         NodeEntry before = now == null ? nodes.remove(name) : nodes.put(name, now);
         if (!Objects.equals(before, now)) {
-            subjects.addAll(List.of(Indexes.NODES, Indexes.CHECKS, Indexes.node(name)));
+            List<String> own = List.of(Indexes.NODES, Indexes.node(name));
+            count(own, now == null ? 0 : now.hash(), 1, subjects);
+            count(own, before == null ? 0 : before.hash(), -1, subjects);
         }
     }
 
@@ -268,7 +303,9 @@ public final class CatalogView implements AutoCloseable {
         try {
             InstanceCodec.Stored stored = InstanceCodec.stored(key, entry.value());
             ServiceInstance instance = stored.instance();
-            if (members != null && !Rotation.isAlive(instance, members.view())) {
+            if (members != null
+                    && unknown != null
+                    && (!Rotation.isAlive(instance, members.view()) || unknown.own(instance))) {
                 return null;
             }
             String reason = reasonOf(Maintenance.key(instance.service(), instance.id()));

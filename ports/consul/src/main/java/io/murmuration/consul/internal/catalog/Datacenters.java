@@ -8,11 +8,13 @@ import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.call.Request;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
+import io.murmuration.services.internal.OwnLinks;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -27,34 +29,51 @@ public final class Datacenters implements AutoCloseable {
     private final String name;
     private final CatalogView own;
     private final RangeCopy links;
+    private final OwnLinks ownLinks;
     private final LongSupplier wallMillis;
+
+    /** By the name of the site. */
+    private final Map<String, SiteState> states = new HashMap<>();
 
     /** The views of the linked sites that clients have asked for. */
     private final Map<String, CatalogView> linked = new HashMap<>();
 
-    public Datacenters(Kv kv, PortThread thread, String name, CatalogView own, LongSupplier wallMillis) {
+    public Datacenters(Kv kv, PortThread thread, OwnLinks ownLinks, CatalogView own, LongSupplier wallMillis) {
         this.wallMillis = wallMillis;
+        this.ownLinks = ownLinks;
         this.kv = kv;
         this.thread = thread;
-        this.name = name;
+        name = own.datacenter();
         this.own = own;
-        links = new RangeCopy(kv, STATES, thread, (keys, revision) -> closeUnlinked());
+        links = new RangeCopy(kv, STATES, thread, (keys, revision) -> keys.forEach(this::changed));
     }
 
     public void start() {
         links.start();
     }
 
-    private void closeUnlinked() {
-        for (String site : List.copyOf(linked.keySet())) {
-            if (!isLinked(site)) {
-                Objects.requireNonNull(linked.remove(site)).close();
-            }
+    private void changed(Bytes key) {
+        String site = ConsulKeys.after(STATES, key).utf8();
+        KeyValue entry = links.get(key);
+        if (entry != null) {
+            states.put(site, SiteState.decode(entry));
+            return;
+        }
+        states.remove(site);
+        CatalogView view = linked.remove(site);
+        if (view != null) {
+            view.close();
         }
     }
 
-    private boolean isLinked(String site) {
-        return links.get(STATES.concat(Bytes.of(site))) != null;
+    private static String asked(Request request) {
+        return request.text("dc").toLowerCase(Locale.ROOT);
+    }
+
+    /** Says whether a request asks for this site. */
+    public boolean isHere(Request request) {
+        String site = asked(request);
+        return site.isEmpty() || site.equals(name);
     }
 
     /** Returns the name of this site, and then those of the others. */
@@ -69,23 +88,28 @@ public final class Datacenters implements AutoCloseable {
                         .toList());
     }
 
-    /**
-     * Returns the linked site that a request asks for; empty for this site. It fails unless the
-     * copy is complete, as clients would take what it lacks for deleted. Ask again after a wait.
-     */
+    /** Returns the linked site that a request asks for, of which it reads nothing. */
     public CompletionStage<String> siteOf(Request request) {
-        String site = request.text("dc");
-        if (site.isEmpty() || site.equals(name)) {
+        return siteOf(request, (named, copied) -> false);
+    }
+
+    /**
+     * Returns the linked site that a request asks for; empty for this site. It fails while the copy
+     * lacks what is wanted, as clients would take that for deleted. Ask again after a wait.
+     */
+    public CompletionStage<String> siteOf(Request request, SiteScope.Wanted wanted) {
+        if (isHere(request)) {
             return CompletableFuture.completedStage("");
         }
+        String site = asked(request);
         return links.ready().thenApply(read -> {
-            KeyValue state = links.get(SiteKeys.state(site));
+            SiteState state = states.get(site);
             if (state == null) {
                 throw new Refusal(
                         500,
                         "No path to datacenter: " + Refusal.quoted(site) + " is neither this site, " + name
                                 + ", nor linked to it");
-            } else if (!SiteState.decode(state).complete()) {
+            } else if (state.lacks(wanted, ownLinks.scopeOf(site))) {
                 throw new Refusal(
                         500,
                         "No path to datacenter: the copy of " + site + " is not complete: see `murmuration sites`");
@@ -96,9 +120,7 @@ public final class Datacenters implements AutoCloseable {
 
     /** Adds the headers that tell a client if its answer is from a copy beyond its maximum age. */
     public Answer withAge(Request request, Answer answer) {
-        String site = request.text("dc");
-        KeyValue entry = site.isEmpty() || site.equals(name) ? null : links.get(SiteKeys.state(site));
-        SiteState state = entry == null ? null : SiteState.decode(entry);
+        SiteState state = isHere(request) ? null : states.get(asked(request));
         long now = wallMillis.getAsLong();
         return state == null || state.isFresh(now)
                 ? answer
@@ -109,8 +131,8 @@ public final class Datacenters implements AutoCloseable {
     }
 
     /** Returns the complete view of the site that a request asks for. */
-    public CompletionStage<CatalogView> viewOf(Request request) {
-        return siteOf(request).thenCompose(site -> {
+    public CompletionStage<CatalogView> viewOf(Request request, SiteScope.Wanted wanted) {
+        return siteOf(request, wanted).thenCompose(site -> {
             CatalogView view = site.isEmpty() ? own : linked.computeIfAbsent(site, this::follow);
             return view.ready().thenApply(read -> view);
         });

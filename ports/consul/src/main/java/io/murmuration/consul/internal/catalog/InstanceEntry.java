@@ -133,6 +133,20 @@ public final class InstanceEntry {
                 && details.more().equals(other.details.more());
     }
 
+    /** Returns a hash of what {@link #isDefinedLike} compares, which is the same at every node. */
+    long definitionHash() {
+        return hash(instance.tags(), instance.metadata(), instance.address(), instance.port(), details.more());
+    }
+
+    /** Returns such a hash of what {@link #looksLike} compares. */
+    long hash() {
+        return hash(stored.value().fingerprint(), instance.maintenance(), node.hash());
+    }
+
+    private long hash(Object... parts) {
+        return Bytes.of(instance.service() + "/" + instance.id() + List.of(parts)).fingerprint();
+    }
+
     public ObjectNode service() {
         ObjectNode json = Json.object().put("ID", details.id()).put("Service", name());
         json.set("Tags", Json.of(instance.tags()));

@@ -1,6 +1,7 @@
 package io.murmuration.consul.internal.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.services.api.Health;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,11 @@ public record NodeEntry(String name, String address, String datacenter, String m
     /** Returns an id in the form of Consul's, by which Traefik tells nodes apart. */
     public String id() {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+    /** Returns a hash that is the same at every node. */
+    long hash() {
+        return Bytes.of(name + " " + address + " " + maintenance).fingerprint();
     }
 
     /** Returns the fields with which the entries of {@code catalog/service} begin, too. */

@@ -7,6 +7,8 @@ import io.murmuration.consul.internal.call.Fields;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.catalog.CheckResult;
+import io.murmuration.consul.internal.catalog.InstanceEntry;
+import io.murmuration.consul.internal.catalog.NodeEntry;
 import io.murmuration.services.api.Health;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -28,14 +30,13 @@ public record CheckDefinition(
         Health first,
         Patience patience) {
 
-    /** The most characters of an output, and of what an HTTP check sends. */
+    /** The most characters of an output. */
     public static final int TEXT = 4_096;
 
     /** The most characters of an id or a name. */
     public static final int NAME = 512;
 
-    private static final int NOTES = 1_024;
-    private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
+    static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(1);
     private static final Duration SHORTEST_REMOVAL = Duration.ofMinutes(1);
 
     /**
@@ -71,10 +72,13 @@ public record CheckDefinition(
         } else if (fields.has("GRPC", "H2PING", "UDP", "OSService", "AliasService", "AliasNode", "TCPUseTLS")) {
             throw Refusal.unsupported("this kind of check", "use TTL, HTTP or TCP");
         }
+        requireDefaultNamespace(fields);
         String id = fields.text("CheckID", NAME);
         id = id.isEmpty() ? fields.text("ID", NAME) : id;
         Refusal.require(
-                !id.startsWith("_") && !id.equals("serfHealth"),
+                !id.startsWith(InstanceEntry.MAINTENANCE)
+                        && !id.equals(NodeEntry.MAINTENANCE)
+                        && !id.equals("serfHealth"),
                 "Invalid check: the id " + Refusal.quoted(id) + " is reserved");
         String name = fields.text("Name", NAME);
         String status = fields.text("Status");
@@ -100,7 +104,7 @@ public record CheckDefinition(
         CheckDefinition check = new CheckDefinition(
                 id.isEmpty() ? usualId : id,
                 name.isEmpty() ? usualName : name,
-                fields.text("Notes", NOTES),
+                fields.text("Notes"),
                 probe == null ? Timing.bounded(ttl) : atLeast(SHORTEST_INTERVAL, interval),
                 probe,
                 first,
@@ -120,6 +124,15 @@ public record CheckDefinition(
                 "GRPCUseTLS",
                 "H2PingUseTLS");
         return check;
+    }
+
+    /** Refuses a check or an instance that is in another namespace or partition than the usual. */
+    public static void requireDefaultNamespace(Fields fields) {
+        if (Stream.of("Namespace", "Partition")
+                .map(fields::text)
+                .anyMatch(name -> !name.isEmpty() && !name.equals("default"))) {
+            throw Refusal.unsupported("namespaces and partitions", "");
+        }
     }
 
     /** Returns whether a check has only what clients send for fields that they do not use. */

@@ -7,6 +7,8 @@ import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.call.Refusal;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -31,11 +33,11 @@ public record Probe(
 
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(5);
-    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]*))(?::(\\d{1,5}))?");
-    private static final Pattern ORIGIN = Pattern.compile("\\w+://[^/?#]*");
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]*))(?::(\\d{1,5})?)?");
+    private static final Pattern ORIGIN = Pattern.compile("(\\w+://)(?:([^/?#]*)@)?([^/?#]*)");
     private static final Pattern UNESCAPED = Pattern.compile("[ \"<>\\[\\]\\\\^`{|}]|%(?!\\p{XDigit}{2})");
     private static final Pattern WORD = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
-    private static final Pattern LINE = Pattern.compile("[\\t -~]*");
+    private static final Pattern LINE = Pattern.compile("[^\\x00-\\x08\\x0a-\\x1f\\x7f]*");
 
     /**
      * The request of an HTTP check.
@@ -59,6 +61,14 @@ public record Probe(
             return url.getRawAuthority().substring(url.getRawAuthority().lastIndexOf('@') + 1);
         }
 
+        /** Returns {@code user:password} with a character for each byte; empty without a user. */
+        String credentials() {
+            int end = url.getRawAuthority().lastIndexOf('@');
+            String raw = url.getRawAuthority().substring(0, Math.max(0, end));
+            String both = end < 0 || raw.contains(":") ? raw : raw + ":";
+            return URLDecoder.decode(both.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+        }
+
         String pathAndQuery() {
             return (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                     + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
@@ -66,7 +76,7 @@ public record Probe(
     }
 
     static Probe parse(Fields fields) {
-        String url = fields.text("HTTP", CheckDefinition.TEXT);
+        String url = fields.text("HTTP");
         String tcp = fields.text("TCP", CheckDefinition.NAME);
         Http http = url.isEmpty() ? null : http(url, fields);
         Matcher at = HOST_AND_PORT.matcher(http == null ? tcp : http.authority());
@@ -102,26 +112,27 @@ public record Probe(
                 url,
                 method.isEmpty() ? "GET" : method,
                 headers(fields.object("Header")),
-                fields.text("Body", CheckDefinition.TEXT),
+                fields.text("Body"),
                 fields.isTrue("TLSSkipVerify"),
                 serverName);
     }
 
-    /** Escapes what Consul takes in a path or query, and {@link URI} does not. */
+    /** Escapes what Consul takes in a user, path or query, and {@link URI} does not. */
     private static String escaped(String url) {
         Matcher origin = ORIGIN.matcher(url);
-        int end = origin.lookingAt() ? origin.end() : url.length();
-        return url.substring(0, end)
+        if (!origin.lookingAt()) {
+            return url;
+        }
+        return origin.group(1)
+                + (origin.group(2) == null ? "" : origin.group(2).replace("@", "%40") + "@")
+                + origin.group(3)
                 + UNESCAPED
-                        .matcher(url.substring(end))
+                        .matcher(url.substring(origin.end()).split("#", 2)[0])
                         .replaceAll(found -> String.format(
                                 Locale.ROOT, "%%%02X", (int) found.group().charAt(0)));
     }
 
     private static Map<String, List<String>> headers(JsonNode json) {
-        Refusal.require(
-                json.toString().length() <= CheckDefinition.TEXT,
-                "Invalid check: Header has more than " + CheckDefinition.TEXT + " characters");
         Map<String, List<String>> headers = new TreeMap<>();
         json.fieldNames().forEachRemaining(name -> {
             List<String> values = new Fields(Json.object().set("Header", json.get(name))).texts("Header");

@@ -1,7 +1,9 @@
 package io.murmuration.consul.internal.check;
 
 import io.murmuration.services.api.Health;
+import io.murmuration.services.internal.ServerNames;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -12,19 +14,15 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpClientCodec;
-import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.netty.util.ReferenceCountUtil;
+import io.netty.util.AsciiString;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -35,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLException;
 
 /**
  * One run of a check. Its output has nothing of the answer but the status. For the port's thread.
@@ -72,10 +70,12 @@ public final class ProbeRun {
         if (outcome.isDone()) {
             return;
         }
+        // An address that is silent must leave time for the others.
+        int patience = addresses.size() == 1 ? 0 : (int) (probe.timeout().toMillis() / addresses.size()) + 1;
         ChannelFuture connecting = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, patience)
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(addresses.get(0), probe.port());
         var unused = outcome.thenRun(() -> {
@@ -98,17 +98,38 @@ public final class ProbeRun {
             end(Health.PASSING, "Success");
             return;
         }
+        channel.pipeline().addLast(new HttpRequestEncoder(), new Reader());
+        if (!http.hasTls()) {
+            ask(channel, http);
+            return;
+        }
         try {
-            if (http.hasTls()) {
-                SslHandler tls = new SslHandler(engine(http));
-                tls.setHandshakeTimeoutMillis(0);
-                channel.pipeline().addLast(tls);
-            }
-            channel.pipeline().addLast(new HttpClientCodec(), new Reader());
-            var unused = channel.writeAndFlush(request(http));
+            SslHandler tls = new SslHandler(engine(http));
+            tls.setHandshakeTimeoutMillis(0);
+            channel.pipeline().addFirst(tls);
+            tls.handshakeFuture().addListener(shaken -> {
+                if (shaken.isSuccess()) {
+                    ask(channel, http);
+                }
+            });
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             fail(String.valueOf(e.getMessage()));
         }
+    }
+
+    private void ask(Channel channel, Probe.Http http) {
+        try {
+            if (http.hasTls() && !http.skipsVerify()) {
+                ServerNames.verify(channel.pipeline().get(SslHandler.class).engine().getSession(), serverName(http));
+            }
+            var unused = channel.writeAndFlush(request(http));
+        } catch (SSLException | IllegalArgumentException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private String serverName(Probe.Http http) {
+        return http.serverName().isEmpty() ? probe.host() : http.serverName();
     }
 
     private SSLEngine engine(Probe.Http http) throws GeneralSecurityException {
@@ -116,12 +137,9 @@ public final class ProbeRun {
         if (http.skipsVerify()) {
             context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
         }
-        SSLEngine engine =
-                context.createSSLEngine(http.serverName().isEmpty() ? probe.host() : http.serverName(), probe.port());
+        SSLEngine engine = context.createSSLEngine(serverName(http), probe.port());
         engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(http.skipsVerify() ? null : "HTTPS");
-        engine.setSSLParameters(parameters);
+        engine.setSSLParameters(ServerNames.naming(engine.getSSLParameters(), serverName(http), !http.skipsVerify()));
         return engine;
     }
 
@@ -136,13 +154,16 @@ public final class ProbeRun {
                 .set("Host", http.authority())
                 .set("User-Agent", "Consul Health Check")
                 .set("Accept", "text/plain, text/*, */*");
-        String user = http.url().getUserInfo();
-        if (user != null) {
-            headers.set(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8)));
+        byte[] credentials = http.credentials().getBytes(StandardCharsets.ISO_8859_1);
+        if (credentials.length > 0) {
+            headers.set("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
-        http.headers().forEach(headers::set);
+        http.headers()
+                .forEach((name, values) -> headers.set(
+                        name,
+                        values.stream()
+                                .map(value -> new AsciiString(value.getBytes(StandardCharsets.UTF_8)))
+                                .toList()));
         headers.set("Connection", "close").remove("Transfer-Encoding").remove("Content-Length");
         if (body.length > 0 || !http.method().equals("GET")) {
             headers.setInt("Content-Length", body.length);
@@ -156,30 +177,25 @@ public final class ProbeRun {
         private static final int MOST_BYTES = 1 << 16;
         private static final long REST_MILLIS = 200;
 
-        /** The HTTP status of the answer; 0 until it arrives. */
-        private int status;
-
+        private final AnswerHead head = new AnswerHead();
         private int bytes;
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            if (message instanceof HttpObject part && part.decoderResult().isFailure()) {
-                finish("the answer is no HTTP");
-            } else if (message instanceof HttpResponse response
-                    && response.status().code() >= 200) {
-                status = response.status().code();
+            ByteBuf part = (ByteBuf) message;
+            if (head.status() != 0) {
+                bytes += part.readableBytes();
+            } else if (part.forEachByte(head::take) >= 0) {
                 var unused = context.executor()
                         .schedule(
-                                () -> finish(""),
+                                () -> finish(head.problem()),
                                 Math.min(REST_MILLIS, probe.timeout().toMillis() / 10),
                                 TimeUnit.MILLISECONDS);
-            } else if (message instanceof HttpContent content && status != 0) {
-                bytes += content.content().readableBytes();
-                if (content instanceof LastHttpContent || bytes > MOST_BYTES) {
-                    finish("");
-                }
             }
-            ReferenceCountUtil.release(message);
+            part.release();
+            if (bytes > MOST_BYTES || !head.problem().isEmpty()) {
+                finish(head.problem());
+            }
         }
 
         @Override
@@ -198,6 +214,7 @@ public final class ProbeRun {
 
         /** @param problem counts if no status has come */
         private void finish(String problem) {
+            int status = head.status();
             if (status == 0) {
                 fail(problem);
             } else {

@@ -32,6 +32,13 @@ public final class RunningCheck {
     private int successes;
     private int failures;
     private boolean isStopped;
+    private boolean isRunning;
+    private boolean wasSlow;
+    private long ranNanos;
+
+    /** Whether its instance is to be removed, as far as nothing has happened since. */
+    private boolean hasFailedForGood;
+
     private Runnable callOff = () -> {};
     private @Nullable Runnable callOffRemoval;
 
@@ -50,31 +57,49 @@ public final class RunningCheck {
         outcome = before == null ? new CheckOutcome(first, "") : before.outcome;
         Probe probe = definition.probe();
         if (probe == null) {
-            planRemoval();
             awaitReport(definition.interval(), false);
         } else {
-            run(probe, true, false);
+            run(probe, true);
+        }
+    }
+
+    /**
+     * It was registered again. As in Consul, it keeps its health, and its times begin anew. A probe
+     * that has not passed runs as soon as it may.
+     */
+    public void renew() {
+        forgetRemoval();
+        Probe probe = definition.probe();
+        if (probe == null) {
+            callOff.run();
+            awaitReport(definition.interval(), false);
+        } else if (!isRunning && outcome.health() != Health.PASSING) {
+            callOff.run();
+            Duration pause = CheckDefinition.SHORTEST_INTERVAL.minusNanos(thread.nowNanos() - ranNanos);
+            callOff = thread.after(pause.isNegative() ? Duration.ZERO : pause, () -> run(probe, false));
         }
     }
 
     public void stop() {
         isStopped = true;
         callOff.run();
-        planRemoval();
+        forgetRemoval();
     }
 
-    private void run(Probe probe, boolean isFirst, boolean isSlow) {
-        prober.run(probe, client, isSlow, () -> !isStopped, (seen, wasSlow) -> {
+    private void run(Probe probe, boolean isFirst) {
+        isRunning = true;
+        prober.run(probe, client, wasSlow, () -> !isStopped, (seen, slow) -> {
+            isRunning = false;
+            wasSlow = slow;
+            ranNanos = thread.nowNanos();
             if (!isStopped) {
                 // Checks that have started together do not run together again.
                 Duration interval = definition.interval();
                 long early = isFirst
                         ? Math.floorMod(definition.id().hashCode() * 0x9E3779B97F4A7C15L, interval.toNanos() / 2)
                         : 0;
-                callOff = thread.after(interval.minusNanos(early), () -> run(probe, false, wasSlow));
+                callOff = thread.after(interval.minusNanos(early), () -> run(probe, false));
                 count(seen);
-                // Not earlier: a check that has waited for its first run has not failed.
-                planRemoval();
             }
         });
     }
@@ -125,21 +150,32 @@ public final class RunningCheck {
         }
     }
 
+    /** Follows each result. A check that is critical for want of one has not failed. */
     private void planRemoval() {
-        boolean isDue = !isStopped
-                && outcome.health() == Health.CRITICAL
-                && !definition.patience().removal().isZero();
-        if (isDue && callOffRemoval == null) {
+        if (outcome.health() != Health.CRITICAL) {
+            forgetRemoval();
+        } else if (callOffRemoval == null && !definition.patience().removal().isZero() && !isStopped) {
             callOffRemoval = thread.after(definition.patience().removal(), () -> {
                 // The removal may fail for want of a majority.
                 callOffRemoval = null;
                 planRemoval();
+                hasFailedForGood = true;
                 owner.failedForGood(this);
             });
-        } else if (!isDue && callOffRemoval != null) {
+        }
+    }
+
+    private void forgetRemoval() {
+        hasFailedForGood = false;
+        if (callOffRemoval != null) {
             callOffRemoval.run();
             callOffRemoval = null;
         }
+    }
+
+    /** Says whether it has neither recovered, nor been renewed or stopped since it said so. */
+    public boolean hasFailedForGood() {
+        return hasFailedForGood;
     }
 
     public CheckDefinition definition() {

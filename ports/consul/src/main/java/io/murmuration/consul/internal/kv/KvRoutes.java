@@ -24,6 +24,7 @@ import io.murmuration.consul.internal.call.Request;
 import io.murmuration.consul.internal.catalog.Datacenters;
 import io.murmuration.consul.internal.rights.Sender;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,11 +59,12 @@ public final class KvRoutes {
     public CompletionStage<Answer> get(Request request, Sender sender, Bytes key) {
         boolean isPrefix = request.has("recurse") || request.has("keys");
         Refusal.require(isPrefix || !key.isEmpty(), "Missing key name");
-        return datacenters.siteOf(request).thenCompose(site -> {
+        SiteScope.Wanted wanted = SiteScope.Wanted.keys(key, isPrefix);
+        return datacenters.siteOf(request, wanted).thenCompose(site -> {
             Selection selection = new Selection(site.isEmpty() ? Bytes.EMPTY : SiteKeys.copies(site), key, isPrefix);
             return sender.mayRead(selection.ranges())
                     .thenCompose(allowed -> queries.query(selection, request))
-                    .thenCompose(result -> datacenters.siteOf(request).thenApply(same -> result))
+                    .thenCompose(result -> datacenters.siteOf(request, wanted).thenApply(same -> result))
                     // The right may have been taken away while the query waited.
                     .thenCompose(result -> (request.index() == 0
                                     ? PortThread.done()

@@ -5,8 +5,8 @@ import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.port.PortAddress;
 import io.murmuration.consul.internal.check.Network;
 import io.murmuration.membership.SettingsReader;
-import io.murmuration.services.catalog.SiteKeys;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedSet;
 
 /**
@@ -29,8 +29,11 @@ public record PortSettings(
         if (connections < 1) {
             throw read.bad("max-connections", "at least 1");
         }
-        String datacenter = read.parsed(
-                "datacenter", "the name of a site: 1 to 63 small letters, digits and hyphens", SiteKeys::checkedName);
+        // As in Consul, clients see the name in small letters.
+        String datacenter = read.text("datacenter").toLowerCase(Locale.ROOT);
+        if (!datacenter.matches("[\\w-]+")) {
+            throw read.bad("datacenter", "a name of letters, digits, hyphens and underscores");
+        }
         return new PortSettings(
                 PortAddress.from(application, ROOT, "services and keys"),
                 datacenter,

@@ -29,6 +29,7 @@ import io.murmuration.security.LiveKeys;
 import io.murmuration.services.Services;
 import io.murmuration.services.internal.ConsulFigures;
 import io.murmuration.services.internal.Members;
+import io.murmuration.services.internal.OwnLinks;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -98,7 +99,7 @@ final class Server {
         maintenances = new Maintenances(kv, services, thread, view);
         LongSupplier wallMicros = Surroundings.of(system).wallMicros();
         LongSupplier wallMillis = () -> wallMicros.getAsLong() / 1_000;
-        datacenters = new Datacenters(kv, thread, settings.datacenter(), view, wallMillis);
+        datacenters = new Datacenters(kv, thread, OwnLinks.of(system), view, wallMillis);
         agent = new Agent(
                 kv,
                 services,

@@ -11,27 +11,29 @@ class IndexesTest {
 
     private static final String WEB = Indexes.service("web");
 
-    private static Indexes readAt(long revision) {
+    private static Indexes readAt(long revision, long content) {
         Indexes indexes = new Indexes(null);
         indexes.begin(revision);
-        indexes.raise(List.of(WEB), revision, subject -> true);
+        indexes.count(WEB, content, 1);
+        indexes.raise(List.of(WEB), revision);
         return indexes;
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {0, 1, 7})
-    void aNodeThatStartsAtALaterRevisionRepeatsNoIndexOfAnEarlierAnswer(long first) {
-        Indexes running = readAt(first);
+    @ValueSource(longs = {0, 1, 7, 1_798_286_400_000_000L})
+    void indexesRiseAndANodeWithOtherContentRepeatsNone(long first) {
+        Indexes running = readAt(first, 1);
         List<Long> given = new ArrayList<>(List.of(running.of(WEB)));
         // A change of the members has the revision 0.
         for (long revision : new long[] {first + 1, 0, 0, 0, first + 2}) {
-            running.raise(List.of(WEB), revision, subject -> true);
+            running.count(WEB, 1, 1);
+            running.raise(List.of(WEB), revision);
             given.add(running.of(WEB));
         }
 
-        assertThat(given).isSorted().doesNotHaveDuplicates();
-        for (long later = first + 3; later < first + 10; later++) {
-            assertThat(readAt(later).of(WEB)).isNotIn(given);
+        assertThat(given).isSorted().doesNotHaveDuplicates().allMatch(index -> index < 1L << 53);
+        for (long later = first; later < first + 10; later++) {
+            assertThat(readAt(later, -1).of(WEB)).isNotIn(given);
         }
     }
 }

@@ -54,6 +54,30 @@ class AsConsulTest {
     }
 
     @Test
+    void onlyTheIdsOfConsulsOwnChecksAreReserved() {
+        assertThat(List.of("_nomad-check-0a57", "_node_maintenance", "_service_maintenance:web", "serfHealth"))
+                .map(id -> register("'Check':{'TTL':'1m','CheckID':'" + id + "'}"))
+                .containsExactly(200, 400, 400, 400);
+        assertThat(port.get("agent/self").json().at("/Member/Tags/build").asText())
+                .startsWith("1.7.3:");
+    }
+
+    @Test
+    void anyAddressAndLongTextsAreTakenUpToTheSizeOfAnInstance() {
+        String text = "x".repeat(200_000);
+        for (String address : List.of("https://example.test/x", "/run/web.sock", "bücher.test")) {
+            assertThat(register("'Kind':'typical','Address':'" + address + "'")).isEqualTo(200);
+            assertThat(port.get("catalog/service/web").all("/ServiceAddress")).containsExactly(address);
+        }
+        assertThat(register("'Check':{'HTTP':'http://127.0.0.1:/','Interval':'1m','Notes':'" + text
+                        + "','Header':{'A':['ü" + text + "']}}"))
+                .isEqualTo(200);
+        assertThat(port.get("health/checks/web?tag=other").all("/Notes")).containsExactly(text);
+        assertThat(register("'Check':{'CheckID':'more','TTL':'1m','Notes':'" + text + "'}"))
+                .isEqualTo(400);
+    }
+
+    @Test
     void aMaintenanceHasItsOwnStatusAndEndsWithItsCheck() {
         port.register("{'Name':'web'}");
         for (List<String> kind : List.of(

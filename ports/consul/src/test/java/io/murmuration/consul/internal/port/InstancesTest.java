@@ -7,20 +7,26 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consul.internal.agent.Sweep;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.catalog.CatalogView;
 import io.murmuration.consul.internal.catalog.ConsulKeys;
+import io.murmuration.services.Balancer;
 import io.murmuration.services.Services;
+import io.murmuration.services.api.Balancing;
+import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.internal.ConsulFigures;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import io.murmuration.testkit.cluster.Node;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -144,11 +150,88 @@ class InstancesTest {
     }
 
     @Test
-    void aTtlRunsOutAlthoughTheInstanceRegistersAgainAndThenRemovesIt() {
+    void aRegistrationGivesAFailingCheckItsWholeTimeAgainAndRunsItAtOnce() {
+        String web = "{'Name':'web','Check':{'TCP':'127.0.0.1:80','Interval':'40s',"
+                + "'DeregisterCriticalServiceAfter':'1m'}}";
+        one.found = Health.CRITICAL;
+        one.register(web);
+        pass(55);
+        one.register(web);
+        pass(55);
+        assertThat(keys(ConsulKeys.REGISTRATIONS)).isOne();
+
+        one.found = Health.PASSING;
+        one.register(web);
+        pass(2);
+        assertThat(one.passing("web")).containsExactly("web");
+    }
+
+    @Test
+    void anInstanceIsNotRemovedWhileItsFirstReportIsNotDue() {
+        one.register("{'Name':'web','Check':{'TTL':'70s','DeregisterCriticalServiceAfter':'1m'}}");
+        pass(125);
+        assertThat(keys(ConsulKeys.REGISTRATIONS)).isOne();
+        pass(10);
+        assertThat(keys(ConsulKeys.REGISTRATIONS)).isZero();
+    }
+
+    @Test
+    void aQueryWithTheIndexOfAnotherNodeWaitsOnlyIfItHasTheSameAnswer() {
+        one.register(WEB);
+        List<String> paths = List.of("health/service/web", "catalog/services", "catalog/nodes", "health/state/any");
+        List<Long> before =
+                paths.stream().map(path -> two.get(path + "?consistent").index()).toList();
+        for (int i = 0; i < paths.size(); i++) {
+            CompletableFuture<TestPort.Reply> same = one.send("GET", paths.get(i) + "?index=" + before.get(i), "");
+            long index = one.get(paths.get(i)).index();
+            pass(1);
+            assertThat(same.isDone()).as(paths.get(i)).isEqualTo(before.get(i) < index);
+        }
+        long revision = cluster.await(first.coordination().kv().status()).revision();
+
+        cluster.faults().crash(first);
+        cluster.await("the verdict", () -> two.passing("web").isEmpty());
+        // This port begins at the same revision, and has never seen the first node alive.
+        TestPort three = new TestPort(cluster, cluster.node(3));
+        three.get("catalog/nodes");
+
+        assertThat(cluster.await(cluster.node(3).coordination().kv().status()).revision())
+                .isEqualTo(revision);
+        for (int i = 0; i < paths.size(); i++) {
+            CompletableFuture<TestPort.Reply> query = three.send("GET", paths.get(i) + "?index=" + before.get(i), "");
+            assertThat(cluster.await(query, Duration.ofSeconds(1)).text())
+                    .isEqualTo(two.get(paths.get(i)).text());
+        }
+    }
+
+    @Test
+    void aNewNodeListsNoInstanceOfAMemberThatHasDiedBefore() {
+        two.register(WEB);
+        Function<String, Op> instance = node -> Op.put(
+                InstanceCodec.key("web", node + ":80"),
+                InstanceCodec.encode(new ServiceInstance(
+                        "web", node + ":80", "10.0.0.1", 80, Map.of(), node, 7, Health.PASSING, "")));
+        cluster.await(first.coordination().kv().commitRecipe(Txn.of(instance.apply("dead"))));
+
+        TestPort three = new TestPort(cluster, cluster.node(3));
+        Balancer balancer = cluster.await(services.balancer("web", Balancing.ROUND_ROBIN));
+
+        assertThat(three.passing("web")).containsExactly("web");
+        assertThat(List.of(balancer.next(), balancer.next()))
+                .allMatch(next -> !next.orElseThrow().node().equals("dead"));
+        // A member that joins may write before gossip tells of it.
+        cluster.await(first.coordination().kv().commitRecipe(Txn.of(instance.apply("joining"))));
+        assertThat(three.get("health/service/web?consistent").all("/Node/Node"))
+                .containsExactly("joining", cluster.node(2).name());
+    }
+
+    @Test
+    void aTtlBeginsAnewWithARegistrationAndThenRemovesItsInstance() {
         String web = "{'Name':'web','Check':{'TTL':'10s','Status':'passing','DeregisterCriticalServiceAfter':'1s'}}";
         one.register(web);
         pass(8);
         one.register(web);
+        pass(8);
         assertThat(one.passing("web")).containsExactly("web");
         pass(3);
         assertThat(one.get("health/checks/web").all("/Output")).containsExactly("TTL expired");

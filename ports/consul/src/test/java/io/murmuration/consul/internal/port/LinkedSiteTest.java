@@ -6,11 +6,15 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.services.catalog.SiteKeys;
+import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
+import io.murmuration.services.internal.OwnLinks;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class LinkedSiteTest {
 
     private static void copy(Cluster cluster, boolean complete) {
-        SiteState state = new SiteState("west", "", complete, 0, Duration.ofHours(1), 0, 0, 0, 0, "");
+        SiteState state = new SiteState("west", "", complete, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
         cluster.await(cluster.node(1)
                 .coordination()
                 .kv()
@@ -57,6 +61,47 @@ class LinkedSiteTest {
                 assertThat(paths.stream().map(path -> port.call("GET", path, "").status()))
                         .containsOnly(complete ? 200 : 500);
             }
+        }
+    }
+
+    @Test
+    void onlyWhatWasAddedToALinkFailsUntilItIsCopied() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(1))) {
+            TestPort port = new TestPort(cluster, cluster.node(1));
+            SiteScope copied = new SiteScope(Set.of("web"), Set.of("apps/"));
+            SiteScope awaited = new SiteScope(Set.of("search"), Set.of("more/a"));
+            SiteState state = new SiteState("west", "", true, 0, Duration.ofHours(1), 0, 0, 0, 0, "", copied, awaited);
+            cluster.await(cluster.node(1)
+                    .coordination()
+                    .kv()
+                    .commitSite(Txn.of(Op.put(SiteKeys.state("west"), state.encode()))));
+            OwnLinks.of(cluster.node(1).system()).add("west", new SiteScope(Set.of("mine"), Set.of()));
+            Function<String, Integer> status = path -> port.get(path + "dc=West").status();
+
+            assertThat(List.of("health/service/web?", "health/service/other?", "kv/apps/a?", "kv/more/?"))
+                    .map(status)
+                    .containsExactly(200, 200, 404, 404);
+            assertThat(List.of(
+                            "health/service/Search?",
+                            "health/service/mine?",
+                            "catalog/services?",
+                            "kv/more/a1?",
+                            "kv/more/?recurse&"))
+                    .map(status)
+                    .containsOnly(500);
+        }
+    }
+
+    @Test
+    void theStatusTellsNothingOfOtherSites() {
+        try (Cluster cluster = Cluster.start(new ClusterSettings(1, 1, "murmuration.consul.datacenter = US_east"))) {
+            TestPort port = new TestPort(cluster, cluster.node(1));
+            copy(cluster, true);
+
+            assertThat(port.get("catalog/datacenters").text()).isEqualTo("[\"us_east\",\"west\"]");
+            assertThat(port.get("status/leader?dc=US_east").status()).isEqualTo(200);
+            assertThat(port.get("status/leader?dc=west")).isEqualTo(port.get("status/leader?dc=north"));
+            assertThat(port.get("status/leader?dc=west").text()).doesNotContain("us_east");
         }
     }
 }
