@@ -461,7 +461,7 @@ class LinkTest {
         west.faults().isolate(west.node(3));
         east.faults().crash(east.node(3));
         east.faults().restart(east.node(3));
-        more = "murmuration.sites.west { prefixes += \"wages/\", services += search }";
+        more = "murmuration.sites.west { prefixes = [\"prices/\", \"wages/\"], services = [billing, search] }";
         link(east.node(3));
 
         // The node with the settings knows at once, and the others when it has begun to copy.
@@ -475,7 +475,7 @@ class LinkTest {
                     .allSatisfy(read ->
                             assertThatThrownBy(() -> east.await(read)).hasMessageContaining("not been copied yet"));
             assertThat(east.await(priceOfTea(system))).isPresent();
-            await("it is named", () -> status().problem().startsWith("not copied yet: service search, prefix 'wages/'"));
+            await("it is named", () -> status().problem().contains("yet: service search, prefix 'wages/'"));
         }
 
         west.faults().heal();

@@ -17,6 +17,7 @@ import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -92,12 +93,14 @@ class KvRoutesTest {
 
     @Test
     void anIndexFromAnotherStoreNeitherSpinsNorWaitsForLong() {
-        for (String path : List.of("kv/a", "catalog/services")) {
-            CompletableFuture<TestPort.Reply> query = one.send("GET", path + "?index=999999", "");
-            cluster.time().advance(Duration.ofSeconds(4));
+        long index = 999_999_999_999L;
+        Map.of("kv/a", 4_000, "catalog/services", 300).forEach((path, millis) -> {
+            one.get(path);
+            CompletableFuture<TestPort.Reply> query = one.send("GET", path + "?index=" + index, "");
+            cluster.time().advance(Duration.ofMillis(millis));
             assertThat(query).isNotDone();
-            assertThat(cluster.await(query, Duration.ofSeconds(3)).index()).isLessThan(999_999);
-        }
+            assertThat(cluster.await(query, Duration.ofSeconds(3)).index()).isLessThan(index);
+        });
     }
 
     @Test

@@ -106,7 +106,7 @@ class PromisesTest {
 
     @Test
     void aRegistrationThatCouldNotBeRestoredIsRefused() {
-        String addresses = IntStream.range(0, 200)
+        String addresses = IntStream.range(0, 20_000)
                 .mapToObj(each -> "'a" + each + "':{'Port':1}")
                 .collect(Collectors.joining(","));
         assertThat(atOnce(List.of("{'Name':'web','TaggedAddresses':{" + addresses + "}}")))
