@@ -36,10 +36,13 @@ public final class Main {
         copyClasses(checks.folder);
         ZooKeeper observer = new ZooKeeper(checks.servers, 30_000, event -> {});
         Process first = provider(checks, "first");
-        checks.soon("the provider registers", 1, () -> providers(observer, checks).size());
+        checks.soon(
+                "the provider registers", 1, () -> providers(observer, checks).size());
         String name = providers(observer, checks).get(0);
         checks.check("the name of its znode has more than 4,200 characters", name.length() > 4_200);
-        checks.check("and is its address", URLDecoder.decode(name, StandardCharsets.UTF_8).startsWith("dubbo://"));
+        checks.check(
+                "and is its address",
+                URLDecoder.decode(name, StandardCharsets.UTF_8).startsWith("dubbo://"));
 
         ReferenceConfig<Orders> reference = new ReferenceConfig<>();
         reference.setInterface(Orders.class);

@@ -197,7 +197,8 @@ public final class HostSettings {
     }
 
     private String text(String key) {
-        return String.valueOf(derived.getOrDefault(key, SettingsReader.of(application).text(key)));
+        return String.valueOf(
+                derived.getOrDefault(key, SettingsReader.of(application).text(key)));
     }
 
     private Config result() {

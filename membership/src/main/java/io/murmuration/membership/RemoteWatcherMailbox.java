@@ -34,8 +34,8 @@ public final class RemoteWatcherMailbox implements MailboxType, ProducesMessageQ
 
     /** Called by Akka. */
     public RemoteWatcherMailbox(ActorSystem.Settings settings, Config config) {
-        isDropped = !SettingsReader.of(settings.config())
-                .onOff("akka.remote.use-unsafe-remote-features-outside-cluster");
+        isDropped =
+                !SettingsReader.of(settings.config()).onOff("akka.remote.use-unsafe-remote-features-outside-cluster");
     }
 
     @Override

@@ -1,9 +1,6 @@
 package io.murmuration.consensus;
 
 import akka.annotation.InternalApi;
-import io.murmuration.consensus.consul.ConsulCodec;
-import io.murmuration.consensus.consul.ConsulRequest;
-import io.murmuration.consensus.consul.ConsulResult;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Children;
 import io.murmuration.consensus.api.Compare;
@@ -21,6 +18,9 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.consul.ConsulCodec;
+import io.murmuration.consensus.consul.ConsulRequest;
+import io.murmuration.consensus.consul.ConsulResult;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;

@@ -22,7 +22,10 @@ public final class ClientCertificates {
     private static final long VALID_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private record Checked(
-            LiveKeys.Version by, long atMillis, @Nullable Subject subject, @Nullable RefusedException refusal) {}
+            LiveKeys.Version by,
+            long atMillis,
+            @Nullable Subject subject,
+            @Nullable RefusedException refusal) {}
 
     private final LiveKeys keys;
     private final Map<List<X509Certificate>, Checked> checked =

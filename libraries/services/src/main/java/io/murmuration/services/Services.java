@@ -539,7 +539,8 @@ public final class Services implements Extension {
                         .map(ServiceDefinition::service)
                         .collect(Collectors.toSet());
                 CatalogSource source = new CatalogSource(copy, own, ServingNode.get(system), members, System::nanoTime);
-                DnsServer server = DnsServer.start(source, bind, settings.dns().ttl().toSeconds());
+                DnsServer server =
+                        DnsServer.start(source, bind, settings.dns().ttl().toSeconds());
                 dnsServer = server;
                 system.getWhenTerminated().thenRun(server::close);
                 if (isMember(system)) {

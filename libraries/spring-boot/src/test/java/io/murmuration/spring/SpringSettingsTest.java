@@ -327,13 +327,15 @@ class SpringSettingsTest {
 
     @Test
     void aLinkTakesRelaxedNamesAndListsWithCommas() {
-        Config link = read("""
+        Config link = read(
+                        """
                         murmuration.sites.us-east:
                           fixedAddresses: true
                           prefixes: prices/, stock/
                           services: [a, b, c]
                           max-age: 1m
-                        """, Map.of(
+                        """,
+                        Map.of(
                                 "MURMURATION_SITES_USEAST_MAXAGE", "PT2M",
                                 "MURMURATION_SITES_US_EAST_MAX_SIZE", "1MiB",
                                 "MURMURATION_SITES_US_EAST_SERVICES_0", "Order Service"))
@@ -363,7 +365,8 @@ class SpringSettingsTest {
 
     @Test
     void mapsTakeTheFormsOfOtherSettings() {
-        Config read = read("""
+        Config read = read(
+                """
                 murmuration:
                   management.console: off
                   membership:
@@ -377,7 +380,8 @@ class SpringSettingsTest {
                       tags: a,b
                       metadata:
                       checks: [{ http: /health, every: PT20S }]
-                """, Map.of(
+                """,
+                Map.of(
                         "MURMURATION_SERVICES_INSTANCES_ORDER_BOOK_PORT", "8080",
                         "MURMURATION_SERVICES_FAILOVER_ORDERBOOK", "south"));
         ServicesSettings services = ServicesSettings.from(read);

@@ -132,11 +132,7 @@ final class JoinHandler {
      */
     void giveCookie(Address from, Packet.Header header, long request) {
         node.send(
-                from,
-                header.sender().uid(),
-                Versions.of(header),
-                null,
-                new SwimMessage.Cookie(cookie(from), request));
+                from, header.sender().uid(), Versions.of(header), null, new SwimMessage.Cookie(cookie(from), request));
     }
 
     /**

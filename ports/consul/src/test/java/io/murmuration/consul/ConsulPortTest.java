@@ -131,8 +131,8 @@ class ConsulPortTest {
         assertThat(join(send("PUT", "kv/lock?acquire=" + session, "")).body()).isEqualTo("true");
 
         // The request before it keeps the release waiting until the connection has ended.
-        assertThat(exchange("GET /v1/kv/other?index=999999&wait=1m HTTP/1.1\r\n\r\n"
-                        + "PUT /v1/kv/lock?release=" + session + " HTTP/1.1\r\n\r\n"))
+        assertThat(exchange("GET /v1/kv/other?index=999999&wait=1m HTTP/1.1\r\n\r\n" + "PUT /v1/kv/lock?release="
+                        + session + " HTTP/1.1\r\n\r\n"))
                 .doesNotContain("\r\n\r\ntrue");
         assertThat(join(send("GET", "kv/lock", "")).body()).contains(session);
     }

@@ -1,13 +1,13 @@
 package io.murmuration.consensus.consul;
 
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.consul.ConsulResult.Cause;
-import io.murmuration.consensus.consul.ConsulResult.Failure;
-import io.murmuration.consensus.consul.ConsulStep.Verb;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.StoreFormat;
+import io.murmuration.consensus.consul.ConsulResult.Cause;
+import io.murmuration.consensus.consul.ConsulResult.Failure;
+import io.murmuration.consensus.consul.ConsulStep.Verb;
 import java.util.List;
 import java.util.regex.Pattern;
 

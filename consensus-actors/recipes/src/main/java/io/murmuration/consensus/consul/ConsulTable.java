@@ -200,7 +200,9 @@ public final class ConsulTable {
     private void forget(Bytes beside, KeyLock lock) {
         delays.remove(new Delay(lock.closedUntil(), beside));
         Holdings holdings = holders.get(lock.holder());
-        if (holdings != null && holdings.locks().remove(beside) && holdings.locks().isEmpty()) {
+        if (holdings != null
+                && holdings.locks().remove(beside)
+                && holdings.locks().isEmpty()) {
             holders.remove(lock.holder());
             relied.computeIfPresent(holdings.reliedMillis(), (millis, count) -> count == 1 ? null : count - 1);
         }

@@ -9,7 +9,9 @@ public final class SessionKeys {
     /** Before the id of a session. With a TTL, the key is bound to a lease. */
     public static final Bytes SESSIONS = Bytes.of("/_consul/sessions/");
 
-    /** Before the name of a node with the port. The key is bound to a lease that the node renews. */
+    /**
+     * Before the name of a node with the port. The key is bound to a lease that the node renews.
+     */
     public static final Bytes AGENTS = Bytes.of("/_consul/agents/");
 
     /**

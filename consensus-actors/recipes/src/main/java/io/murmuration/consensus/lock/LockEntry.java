@@ -117,7 +117,8 @@ public record LockEntry(
 
     /** Returns this request with the longer of both delays, and with the value of the other. */
     LockEntry withOptionsOf(Acquire again) {
-        return with(count, Math.max(delayNanos, again.delayNanos()), again.value().isEmpty() ? value : again.value());
+        return with(
+                count, Math.max(delayNanos, again.delayNanos()), again.value().isEmpty() ? value : again.value());
     }
 
     private LockEntry with(int newCount, long newDelayNanos, Bytes newValue) {

@@ -180,7 +180,8 @@ public final class ZnodeTable {
         ZnodeError error = null;
         try {
             checkConnection(request);
-            ZnodeWrite write = new ZnodeWrite(draft, at, request, countEphemerals(request.session()), containers.deleted);
+            ZnodeWrite write =
+                    new ZnodeWrite(draft, at, request, countEphemerals(request.session()), containers.deleted);
             for (ZnodeOp op : request.ops()) {
                 results.add(write.apply(op));
             }

@@ -285,9 +285,7 @@ public final class Arbitration implements Permit {
         if (!calls.problem().isEmpty() || phase != Phase.SERVING || !calls.isFresh() || isCurrent()) {
             return calls.problem().isEmpty() ? whyNoWrite : calls.problem();
         } else if (record == null) {
-            return hadRecord()
-                    ? MISSING
-                    : hasOthersBackups ? "it has the backups of another store" + SHARED : "";
+            return hadRecord() ? MISSING : hasOthersBackups ? "it has the backups of another store" + SHARED : "";
         }
         if (note != null) {
             return hadRecord() ? "its record has gone back to generation " + record.generation : "";
@@ -720,7 +718,9 @@ public final class Arbitration implements Permit {
             testIfDue(now);
         }
         hasWorked |= hasTested && isCurrent();
-        if ((settings.leaseMillis() > 0 || isTaken()) && !hasWorked && !problem().isEmpty()) {
+        if ((settings.leaseMillis() > 0 || isTaken())
+                && !hasWorked
+                && !problem().isEmpty()) {
             // A rollout stops here. It would replace the instances that have a working arbiter.
             return "this node cannot use its arbiter: " + problem();
         }

@@ -212,7 +212,8 @@ final class ReadIndexHandler {
             asked.removeFirst();
         }
         // A replica that applies nothing would keep each probe. The oldest are answered first.
-        while (granted.size() > MAX_GRANTED_PROBES && granted.get(granted.size() - 1).requests.count() == 0) {
+        while (granted.size() > MAX_GRANTED_PROBES
+                && granted.get(granted.size() - 1).requests.count() == 0) {
             granted.remove(granted.size() - 1);
         }
     }

@@ -28,7 +28,8 @@ public final class EventLoopConfigurator extends ExecutorServiceConfigurator {
     /** Called by Akka, with the configuration of the dispatcher. */
     public EventLoopConfigurator(Config config, DispatcherPrerequisites prerequisites) {
         super(config, prerequisites);
-        this.spinNanos = config.hasPath(SPIN) ? SettingsReader.of(config).duration(SPIN).toNanos() : 0;
+        this.spinNanos =
+                config.hasPath(SPIN) ? SettingsReader.of(config).duration(SPIN).toNanos() : 0;
     }
 
     @Override

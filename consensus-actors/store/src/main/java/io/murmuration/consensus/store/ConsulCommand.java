@@ -1,11 +1,11 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.RequiredRights;
+import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.rights.RightsKeys;
 import java.util.List;

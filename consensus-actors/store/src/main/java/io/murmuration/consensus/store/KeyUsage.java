@@ -1,9 +1,9 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.consul.Beside;
-import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.command.NamedKeys;
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.Reserve;

@@ -69,7 +69,11 @@ public final class QuietMessages {
     }
 
     private static void write(QuietTimes times, Output out) {
-        out.i8(times.locks()).i8(times.elections()).i8(times.etcd()).i8(times.zookeeper()).i8(times.consul());
+        out.i8(times.locks())
+                .i8(times.elections())
+                .i8(times.etcd())
+                .i8(times.zookeeper())
+                .i8(times.consul());
     }
 
     /** Ends all quiet times. */

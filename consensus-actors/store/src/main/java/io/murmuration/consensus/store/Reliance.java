@@ -1,13 +1,13 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.consul.ConsulCodec;
-import io.murmuration.consensus.consul.ConsulStoreCommand;
 import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.command.StoreFormat;
+import io.murmuration.consensus.consul.ConsulCodec;
+import io.murmuration.consensus.consul.ConsulStoreCommand;
 import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;

@@ -1,9 +1,5 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.consul.ConsulCodec;
-import io.murmuration.consensus.consul.ConsulStoreCommand;
-import io.murmuration.consensus.consul.ConsulTable;
-import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
@@ -23,6 +19,10 @@ import io.murmuration.consensus.command.StoreFormat;
 import io.murmuration.consensus.command.StoreQuery;
 import io.murmuration.consensus.config.ConfigCodec;
 import io.murmuration.consensus.config.PublishCommand;
+import io.murmuration.consensus.consul.ConsulCodec;
+import io.murmuration.consensus.consul.ConsulStoreCommand;
+import io.murmuration.consensus.consul.ConsulTable;
+import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.limit.BucketTable;
 import io.murmuration.consensus.limit.Take;
 import io.murmuration.consensus.limit.TakeCommand;

@@ -150,7 +150,10 @@ class StoreConsulTest {
         String other = open(true);
         assertThat(acquire("a1", other)).isTrue();
 
-        assertThat(ask(new ConsulRequest.Tidy(ask(new ConsulRequest.Tidy(Bytes.EMPTY)).next())).next().isEmpty())
+        assertThat(ask(new ConsulRequest.Tidy(
+                                ask(new ConsulRequest.Tidy(Bytes.EMPTY)).next()))
+                        .next()
+                        .isEmpty())
                 .isTrue();
         expire(session);
         assertThat(store.keys().count(Beside.LOCK.below(Bytes.EMPTY))).isEqualTo(1);
@@ -241,7 +244,9 @@ class StoreConsulTest {
             }
             pass(random.nextInt(2_000));
             for (int key = 0; key < 4; key++) {
-                assertThat(entry("k" + key).session()).as("seed %d", seed).isEqualTo(holders.getOrDefault("k" + key, ""));
+                assertThat(entry("k" + key).session())
+                        .as("seed %d", seed)
+                        .isEqualTo(holders.getOrDefault("k" + key, ""));
             }
             if (withSnapshots && round % 7 == 0) {
                 restore(store.freeze());
@@ -252,7 +257,8 @@ class StoreConsulTest {
     private static void follow(ConsulStep step, Map<String, String> holders, int seed) {
         String key = step.key().utf8();
         switch (step.verb()) {
-            case LOCK -> assertThat(holders.put(key, step.session())).as("seed %d", seed).isIn(null, step.session());
+            case LOCK ->
+                assertThat(holders.put(key, step.session())).as("seed %d", seed).isIn(null, step.session());
             case UNLOCK -> assertThat(holders.remove(key)).as("seed %d", seed).isEqualTo(step.session());
             case DELETE, DELETE_CAS, DELETE_TREE -> holders.remove(key);
             default -> {}

@@ -86,7 +86,8 @@ class StoreSitesTest {
     }
 
     private String answerTo(Op op, int level) {
-        byte[] answer = store.apply(new Applied(1, 0, 0, 0, level, ANN), ByteBuffer.wrap(StoreCodec.encode(Txn.of(op))));
+        byte[] answer =
+                store.apply(new Applied(1, 0, 0, 0, level, ANN), ByteBuffer.wrap(StoreCodec.encode(Txn.of(op))));
         return new String(answer, StandardCharsets.ISO_8859_1);
     }
 

@@ -164,8 +164,8 @@ final class JdbcArbiter implements Arbiter {
         }
 
         private void add(int place, byte[] chunk) throws IOException {
-            write(() -> session.insert(
-                    "INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)", id, place, chunk));
+            write(() ->
+                    session.insert("INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)", id, place, chunk));
             write(() -> session.update(
                     "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id));
             if (place == 0) {

@@ -81,12 +81,16 @@ public record SiteScope(Set<String> services, Set<String> prefixes) {
     }
 
     private SiteScope only(Predicate<String> service, Predicate<String> prefix) {
-        return new SiteScope(sorted(services.stream().filter(service)), sorted(prefixes.stream().filter(prefix)));
+        return new SiteScope(
+                sorted(services.stream().filter(service)),
+                sorted(prefixes.stream().filter(prefix)));
     }
 
     /** Returns a word for each service and prefix, which begins with {@code s} or {@code p}. */
     public String encode() {
-        return Stream.concat(services.stream().map(name -> "s" + name), prefixes.stream().map(prefix -> "p" + prefix))
+        return Stream.concat(
+                        services.stream().map(name -> "s" + name),
+                        prefixes.stream().map(prefix -> "p" + prefix))
                 .map(word -> URLEncoder.encode(word, StandardCharsets.UTF_8))
                 .collect(Collectors.joining(" "));
     }

@@ -129,11 +129,13 @@ class HttpsProbeTest {
     /** A server of the JDK refuses such a name, so the session is one without it. */
     @Test
     void aNameWithAnUnderscoreIsSentAndVerified() throws IOException {
-        assertThat(ServerNames.naming(new SSLParameters(), "web_1.shop.test", true).getServerNames())
+        assertThat(ServerNames.naming(new SSLParameters(), "web_1.shop.test", true)
+                        .getServerNames())
                 .extracting(name -> new String(name.getEncoded(), StandardCharsets.US_ASCII))
                 .containsExactly("web_1.shop.test");
         int port = server.getAddress().getPort();
-        ServiceInstance instance = new ServiceInstance("a", "a", "127.0.0.1", port, Map.of(), "", 0, Health.PASSING, "");
+        ServiceInstance instance =
+                new ServiceInstance("a", "a", "127.0.0.1", port, Map.of(), "", 0, Health.PASSING, "");
         try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
             SSLSession session =
                     TlsProbe.over(plain, new Check.Tls("", "", false), instance).getSession();

@@ -89,8 +89,8 @@ final class CopyWriter {
         return write(List.of(), claimed.apply(problem.isEmpty() ? before.problem() : problem))
                 .exceptionallyCompose(failure -> unlessFull(failure, claimed.apply(FULL)))
                 // No room for the names of what is awaited: all reads fail until it is copied.
-                .exceptionallyCompose(failure -> unlessFull(
-                        failure, SiteState.begun(link.site(), node, before.currentMillis(), link.maxAge())));
+                .exceptionallyCompose(failure ->
+                        unlessFull(failure, SiteState.begun(link.site(), node, before.currentMillis(), link.maxAge())));
     }
 
     private CompletionStage<CopyWriter> unlessFull(Throwable failure, SiteState shorter) {

@@ -480,7 +480,8 @@ class LinkTest {
 
         west.faults().heal();
         await("all is copied", () -> status().problem().isEmpty());
-        assertThat(east.await(Sites.get(any(east).system()).kv("west").list(""))).hasSize(2);
+        assertThat(east.await(Sites.get(any(east).system()).kv("west").list("")))
+                .hasSize(2);
     }
 
     @Test

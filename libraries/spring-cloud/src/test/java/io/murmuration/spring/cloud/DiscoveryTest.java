@@ -118,7 +118,20 @@ class DiscoveryTest {
                     "billing", "a", "10.0.2.1", 80, Map.of(), "alpha", 1, Health.PASSING, ""));
             Function<Long, Op> copiedAt = millis -> Op.put(
                     SiteKeys.state("west"),
-                    new SiteState("west", "", true, millis, Duration.ofHours(1), 1, 1, 2, 0, "", null, SiteScope.NOTHING).encode());
+                    new SiteState(
+                                    "west",
+                                    "",
+                                    true,
+                                    millis,
+                                    Duration.ofHours(1),
+                                    1,
+                                    1,
+                                    2,
+                                    0,
+                                    "",
+                                    null,
+                                    SiteScope.NOTHING)
+                            .encode());
             kv.commitSite(Txn.of(
                             copiedAt.apply(System.currentTimeMillis()),
                             Op.put(Bytes.of("/_sites/west//_services/billing/a"), far),

@@ -98,9 +98,7 @@ public final class AddedModules extends AbstractExtensionId<AddedModules> implem
                     .asSubclass(Module.class)
                     .getDeclaredConstructor()
                     .newInstance();
-            JacksonObjectMapperProvider.get(system)
-                    .getOrCreate(binding, format)
-                    .registerModule(module);
+            JacksonObjectMapperProvider.get(system).getOrCreate(binding, format).registerModule(module);
         } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
             system.log().error(e, "Jackson module cannot be loaded: name={} setting={}.jackson-modules", name, ROOT);
         }

@@ -127,7 +127,8 @@ public final class PortSocket {
     public void accept(Channel channel) {
         Connection connection = new Connection(this, channel);
         if (connections() >= most) {
-            Connection evicted = silent.isEmpty() ? connection : silent.iterator().next();
+            Connection evicted =
+                    silent.isEmpty() ? connection : silent.iterator().next();
             warn(evicted, "the port has " + most + " connections, as many as its settings and the heap allow");
             silent.remove(evicted);
             evicted.abort();

@@ -215,7 +215,8 @@ public record NodeOptions(
             if (free) {
                 hosts.put(CONSENSUS + "bind.host", bind.host());
             }
-            boolean everywhere = free || WILDCARDS.contains(SettingsReader.of(known).text(CONSENSUS + "bind.host"));
+            boolean everywhere =
+                    free || WILDCARDS.contains(SettingsReader.of(known).text(CONSENSUS + "bind.host"));
             if (advertise != null && everywhere && isDefault(known, "advertise.host")) {
                 hosts.put(CONSENSUS + "advertise.host", advertise.host());
             }

@@ -150,7 +150,9 @@ final class SettingsFile {
                     .filter(Files::exists)
                     .map(SettingsFile::read)
                     .reduce(Config::withFallback)
-                    .or(() -> Optional.of(Path.of(name)).filter(Files::isRegularFile).map(SettingsFile::read));
+                    .or(() -> Optional.of(Path.of(name))
+                            .filter(Files::isRegularFile)
+                            .map(SettingsFile::read));
         }
     }
 }

@@ -481,7 +481,8 @@ class ArbiterTest {
 
             Instance outdated = platform.restart(voter, image);
             platform.pass(A_WHILE.multipliedBy(2));
-            var again = outdated.coordination.locks().lock("stock").acquireAsync().toCompletableFuture();
+            var again =
+                    outdated.coordination.locks().lock("stock").acquireAsync().toCompletableFuture();
             platform.pass(A_WHILE.multipliedBy(4));
 
             assertThat(again).isNotDone();
@@ -742,10 +743,12 @@ class ArbiterTest {
             put(platform, "first");
             platform.pass(minutes);
             List<Path> idle = backups();
-            CoordinationStats.Backups before = platform.await(only.coordination.stats()).backups();
+            CoordinationStats.Backups before =
+                    platform.await(only.coordination.stats()).backups();
 
             platform.pass(minutes);
-            CoordinationStats.Backups after = platform.await(only.coordination.stats()).backups();
+            CoordinationStats.Backups after =
+                    platform.await(only.coordination.stats()).backups();
             assertThat(backups()).hasSameElementsAs(idle);
             assertThat(after.written()).isEqualTo(before.written());
             assertThat(after.newest()).isAfter(before.newest());

@@ -30,7 +30,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ConsulConformanceTest {
 
     private static final List<String> CASES = List.of(
-            "http", "cli", "prometheus", "traefik", "spring", "python", "sessions", "lock", "terraform", "vault", "patroni");
+            "http",
+            "cli",
+            "prometheus",
+            "traefik",
+            "spring",
+            "python",
+            "sessions",
+            "lock",
+            "terraform",
+            "vault",
+            "patroni");
 
     /** These have the leader killed while they hold a lock. */
     private static final List<String> KILLING = List.of("lock", "terraform", "vault", "patroni");

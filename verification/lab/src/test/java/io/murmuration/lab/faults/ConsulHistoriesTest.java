@@ -71,7 +71,8 @@ class ConsulHistoriesTest {
                 work.get();
             }
 
-            List<Hold> holds = users.stream().flatMap(user -> user.holds().stream()).toList();
+            List<Hold> holds =
+                    users.stream().flatMap(user -> user.holds().stream()).toList();
             int givenUp = users.stream().mapToInt(ConsulLockUser::givenUp).sum();
             assertThat(Hold.overlaps(holds)).as(context).isEmpty();
             assertThat(holds).as(context).hasSizeGreaterThan(50);

@@ -31,8 +31,9 @@ final class ConsulLockUser {
         static List<String> overlaps(List<Hold> holds) {
             List<String> overlaps = new ArrayList<>();
             Map<String, Hold> last = new HashMap<>();
-            for (Hold hold :
-                    holds.stream().sorted(Comparator.comparingLong(Hold::fromNanos)).toList()) {
+            for (Hold hold : holds.stream()
+                    .sorted(Comparator.comparingLong(Hold::fromNanos))
+                    .toList()) {
                 Hold before = last.get(hold.key);
                 if (before != null && before.untilNanos > hold.fromNanos) {
                     overlaps.add("a lock has two holders: " + before + " and " + hold);
@@ -77,7 +78,11 @@ final class ConsulLockUser {
             ask("PUT", "session/destroy/" + session, "");
             session = "";
         } else {
-            for (int tries = 0; tries < 20 && ask("PUT", "kv/" + key + "?release=" + session, "").isEmpty(); tries++) {
+            for (int tries = 0;
+                    tries < 20
+                            && ask("PUT", "kv/" + key + "?release=" + session, "")
+                                    .isEmpty();
+                    tries++) {
                 rest(5);
             }
         }
@@ -145,8 +150,8 @@ final class ConsulLockUser {
             String request = method + " /v1/" + path + " HTTP/1.1\r\nConnection: close\r\nContent-Length: "
                     + body.length() + "\r\n\r\n" + body;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-            String[] parts = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .split("\r\n\r\n", 2);
+            String[] parts =
+                    new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split("\r\n\r\n", 2);
             int status = parts.length < 2 ? 500 : Integer.parseInt(parts[0].split(" ", 3)[1]);
             if (status != 200 && status != 404) {
                 return Optional.empty();

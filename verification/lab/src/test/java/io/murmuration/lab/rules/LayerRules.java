@@ -106,8 +106,8 @@ final class LayerRules {
             .or(nameMatching("java\\.security\\.(MessageDigest|NoSuchAlgorithmException)"))
             .and(not(nameMatching(WORLDLY))));
 
-    private static final DescribedPredicate<JavaClass> PRODUCT = not(
-                    resideInAnyPackage(TOP + "lab..", TOP + "benchmarks..", TOP + "testreport.."))
+    private static final DescribedPredicate<JavaClass> PRODUCT = not(resideInAnyPackage(
+                    TOP + "lab..", TOP + "benchmarks..", TOP + "testreport.."))
             .as("belong to the product");
 
     /** These read what programs or the kernel have written, or may not use {@code SavedText}. */

@@ -279,9 +279,12 @@ public final class TransientBackups {
      */
     public boolean areOfOthers(long cluster) throws IOException {
         Set<String> there = list();
-        String newest = written(there).stream().max(order(there)).map(Entry::name).orElse(null);
+        String newest =
+                written(there).stream().max(order(there)).map(Entry::name).orElse(null);
         Saved own = named;
-        if (newest == null || (own != null && own.file().equals(newest)) || clusters().names(cluster)) {
+        if (newest == null
+                || (own != null && own.file().equals(newest))
+                || clusters().names(cluster)) {
             return false;
         }
         try (InputStream in = stream(newest)) {
@@ -324,7 +327,9 @@ public final class TransientBackups {
             return;
         }
         try {
-            long newest = older.isEmpty() ? 0 : folder.sizeOf(older.get(older.size() - 1).name());
+            long newest = older.isEmpty()
+                    ? 0
+                    : folder.sizeOf(older.get(older.size() - 1).name());
             // Some file systems show freed space only later.
             long missing = Math.max(failed ? 1 : 0, 2 * newest + Arbiters.RECORD_BYTES - folder.freeBytes());
             if (missing > 0 || older.isEmpty()) {

@@ -49,8 +49,8 @@ final class ArbiterClient implements ArbiterCalls {
     private volatile long heir;
 
     /**
-     * The backup that this record names, if it has a lease. A {@code backup.dir} gets a file at each
-     * interval, as people watch the age of its files.
+     * The backup that this record names, if it has a lease. A {@code backup.dir} gets a file at
+     * each interval, as people watch the age of its files.
      */
     private volatile @Nullable Saved named;
 

@@ -126,8 +126,8 @@ public record TopicList(Kv kv, ReadMode mode) {
             if (passed.position() > 0 && !passed.error().equals(Problem.SKIPPED)) {
                 String error = "one of its subscriptions is still at " + passed.position() + ": " + passed.error();
                 return waiting(keys, passed.position() - 1)
-                        .thenApply(found ->
-                                new SubscriberReport(name, position, found.count(), passed.failures(), error));
+                        .thenApply(
+                                found -> new SubscriberReport(name, position, found.count(), passed.failures(), error));
             }
         }
         if (position >= last) {

@@ -49,7 +49,8 @@ class SiteNamesTest {
                 .commitSite(Txn.of(
                         Op.put(
                                 SiteKeys.state(site),
-                                new SiteState(site, "", true, now, maxAge, 1, 1, 1, 0, "", null, SiteScope.NOTHING).encode()),
+                                new SiteState(site, "", true, now, maxAge, 1, 1, 1, 0, "", null, SiteScope.NOTHING)
+                                        .encode()),
                         Op.put(
                                 SiteKeys.copies(site).concat(InstanceCodec.key("Web_App", "a")),
                                 InstanceCodec.encode(instance)))));
@@ -109,7 +110,8 @@ class SiteNamesTest {
 
     @Test
     void aSiteThatIsNotCopiedYetIsAFailureAndNoMissingName(Cluster cluster) throws IOException {
-        SiteState begun = new SiteState("west", "", false, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
+        SiteState begun =
+                new SiteState("west", "", false, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
         cluster.await(
                 cluster.node(1).coordination().kv().commitSite(Txn.of(Op.put(SiteKeys.state("west"), begun.encode()))));
         assertThat(ask(cluster, "web_app.service.west", Type.A)).isEqualTo("failure");

@@ -1,7 +1,5 @@
 package io.murmuration.consul.internal.agent;
 
-import io.murmuration.consensus.consul.Beside;
-import io.murmuration.consensus.consul.ConsulRequest;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
@@ -11,6 +9,8 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.ConsulRequest;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.catalog.CatalogView;
@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * Deletes what nobody needs any more: the flags and locks of keys that were deleted or written in
- * another way, and the registrations and maintenance of nodes that have been gone for three days. Any
- * number of nodes may do that at the same time. For the port's thread.
+ * another way, and the registrations and maintenance of nodes that have been gone for three days.
+ * Any number of nodes may do that at the same time. For the port's thread.
  */
 public final class Sweep {
 

@@ -1,6 +1,5 @@
 package io.murmuration.consul.internal.api;
 
-import io.murmuration.consul.internal.session.SessionRoutes;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.Refusal;
@@ -8,6 +7,7 @@ import io.murmuration.consul.internal.call.Request;
 import io.murmuration.consul.internal.catalog.ConsulKeys;
 import io.murmuration.consul.internal.kv.KvRoutes;
 import io.murmuration.consul.internal.rights.Senders;
+import io.murmuration.consul.internal.session.SessionRoutes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -97,22 +97,21 @@ public final class StatusRoutes {
         if (!datacenters.isHere(request)) {
             throw new Refusal(500, "No path to datacenter: a node has only the status of its own site");
         }
-        return status()
-                .thenApply(status -> {
-                    List<GroupStatus.ReplicaStatus> replicas =
-                            status.map(GroupStatus::replicas).orElse(List.of());
-                    if (!onlyLeader && status.isEmpty()) {
-                        throw new Refusal(500, "No cluster leader");
-                    }
-                    List<String> endpoints = replicas.stream()
-                            .filter(replica -> onlyLeader
-                                    ? replica.role().equals("leader")
-                                    : !replica.role().equals("learner"))
-                            .map(replica -> replica.address().endpoint())
-                            .toList();
-                    return Answer.json(
-                            Json.of(onlyLeader ? endpoints.stream().findFirst().orElse("") : endpoints));
-                });
+        return status().thenApply(status -> {
+            List<GroupStatus.ReplicaStatus> replicas =
+                    status.map(GroupStatus::replicas).orElse(List.of());
+            if (!onlyLeader && status.isEmpty()) {
+                throw new Refusal(500, "No cluster leader");
+            }
+            List<String> endpoints = replicas.stream()
+                    .filter(replica -> onlyLeader
+                            ? replica.role().equals("leader")
+                            : !replica.role().equals("learner"))
+                    .map(replica -> replica.address().endpoint())
+                    .toList();
+            return Answer.json(
+                    Json.of(onlyLeader ? endpoints.stream().findFirst().orElse("") : endpoints));
+        });
     }
 
     private CompletionStage<Optional<GroupStatus>> status() {

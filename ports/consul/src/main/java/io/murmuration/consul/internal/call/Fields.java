@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Set;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -76,7 +76,9 @@ public final class Fields {
         Predicate<JsonNode> fits = json -> json.isIntegralNumber()
                 && json.bigIntegerValue().signum() >= 0
                 && json.bigIntegerValue().bitLength() <= Long.SIZE;
-        return value(name, fits, "an unsigned number of 64 bits").bigIntegerValue().longValue();
+        return value(name, fits, "an unsigned number of 64 bits")
+                .bigIntegerValue()
+                .longValue();
     }
 
     public boolean isTrue(String name) {

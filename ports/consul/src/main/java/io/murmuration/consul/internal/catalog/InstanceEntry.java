@@ -144,7 +144,8 @@ public final class InstanceEntry {
     }
 
     private long hash(Object... parts) {
-        return Bytes.of(instance.service() + "/" + instance.id() + List.of(parts)).fingerprint();
+        return Bytes.of(instance.service() + "/" + instance.id() + List.of(parts))
+                .fingerprint();
     }
 
     public ObjectNode service() {

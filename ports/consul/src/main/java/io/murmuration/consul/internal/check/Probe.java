@@ -33,7 +33,8 @@ public record Probe(
 
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONGEST_TIMEOUT = Duration.ofMinutes(5);
-    private static final Pattern HOST_AND_PORT = Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]*))(?::(\\d{1,5})?)?");
+    private static final Pattern HOST_AND_PORT =
+            Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([\\w.-]*))(?::(\\d{1,5})?)?");
     private static final Pattern ORIGIN = Pattern.compile("(\\w+://)(?:([^/?#]*)@)?([^/?#]*)");
     private static final Pattern UNESCAPED = Pattern.compile("[ \"<>\\[\\]\\\\^`{|}]|%(?!\\p{XDigit}{2})");
     private static final Pattern WORD = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");

@@ -120,7 +120,8 @@ public final class ProbeRun {
     private void ask(Channel channel, Probe.Http http) {
         try {
             if (http.hasTls() && !http.skipsVerify()) {
-                ServerNames.verify(channel.pipeline().get(SslHandler.class).engine().getSession(), serverName(http));
+                ServerNames.verify(
+                        channel.pipeline().get(SslHandler.class).engine().getSession(), serverName(http));
             }
             var unused = channel.writeAndFlush(request(http));
         } catch (SSLException | IllegalArgumentException e) {

@@ -1,10 +1,10 @@
 package io.murmuration.consul.internal.kv;
 
-import io.murmuration.consensus.consul.Beside;
-import io.murmuration.consensus.consul.ConsulEntry;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.ConsulEntry;
 import io.murmuration.consul.internal.call.Body;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.catalog.ConsulKeys;
@@ -52,7 +52,11 @@ final class Found {
 
     Body json() {
         if (json == null) {
-            json = Body.array(entries.stream().map(entry -> Json.write(json(whole(entry)))).toList(), false);
+            json = Body.array(
+                    entries.stream()
+                            .map(entry -> Json.write(json(whole(entry))))
+                            .toList(),
+                    false);
         }
         return json;
     }

@@ -1,11 +1,5 @@
 package io.murmuration.consul.internal.kv;
 
-import io.murmuration.consensus.consul.Beside;
-import io.murmuration.consensus.consul.ConsulStep;
-import io.murmuration.consensus.consul.ConsulStep.Verb;
-import io.murmuration.consensus.consul.ConsulResult.Cause;
-import java.util.stream.Stream;
-import java.util.function.Function;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
@@ -15,6 +9,10 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.OpResult;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
+import io.murmuration.consensus.consul.Beside;
+import io.murmuration.consensus.consul.ConsulResult.Cause;
+import io.murmuration.consensus.consul.ConsulStep;
+import io.murmuration.consensus.consul.ConsulStep.Verb;
 import io.murmuration.consensus.rights.Area;
 import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.Json;
@@ -28,6 +26,8 @@ import io.murmuration.services.catalog.SiteScope;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The requests below {@code /v1/kv/}. For the port's thread. */
 public final class KvRoutes {
@@ -133,7 +133,8 @@ public final class KvRoutes {
             if (result.failures().isEmpty()) {
                 return TRUE;
             } else if (result.failures().get(0).cause() == Cause.NO_SESSION) {
-                throw new Refusal(500, Transactions.explain(step.get(0), result.failures().get(0)));
+                throw new Refusal(
+                        500, Transactions.explain(step.get(0), result.failures().get(0)));
             }
             return FALSE;
         });

@@ -1,6 +1,5 @@
 package io.murmuration.consul.internal.kv;
 
-import io.murmuration.consensus.consul.Beside;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
@@ -9,6 +8,7 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.consul.Beside;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
@@ -134,7 +134,8 @@ final class Reads {
 
         private CompletionStage<Void> pages(KeyRange range, Consumer<KeyValue> take) {
             boolean isFirst = found.revision < 0;
-            Op.Range search = new Op.Range(range, isFirst ? 0 : found.revision, 0, query.detail == Detail.KEY, false, false);
+            Op.Range search =
+                    new Op.Range(range, isFirst ? 0 : found.revision, 0, query.detail == Detail.KEY, false, false);
             return kv.find(search, isFirst ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(found.revision))
                     .thenCompose(page -> {
                         found.revision = isFirst ? page.revision() : found.revision;

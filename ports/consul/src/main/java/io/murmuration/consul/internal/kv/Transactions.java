@@ -40,7 +40,8 @@ final class Transactions {
 
     private static final int ID_LENGTH = 36;
     private static final Map<String, Verb> VERBS = Stream.of(Verb.values())
-            .collect(Collectors.toMap(verb -> verb.name().toLowerCase(Locale.ROOT).replace('_', '-'), verb -> verb));
+            .collect(Collectors.toMap(
+                    verb -> verb.name().toLowerCase(Locale.ROOT).replace('_', '-'), verb -> verb));
 
     private final Kv kv;
     private final PortThread thread;
@@ -99,7 +100,8 @@ final class Transactions {
             return "unknown KV verb " + Refusal.quoted(step.text("Verb"));
         } else if (step.text("Key").isEmpty() && !verb.isForTree()) {
             return "Must provide key";
-        } else if ((verb == Verb.LOCK || verb == Verb.UNLOCK) && step.text("Session").isEmpty()) {
+        } else if ((verb == Verb.LOCK || verb == Verb.UNLOCK)
+                && step.text("Session").isEmpty()) {
             return "missing session";
         }
         return new Selection(Bytes.EMPTY, Bytes.of(step.text("Key")), false).isHidden()
@@ -181,8 +183,8 @@ final class Transactions {
      * After a pause, this node reads the request first and the end of its connection later.
      */
     private CompletionStage<Long> whileWanted(Request request) {
-        return kv.find(Op.Range.of(SessionKeys.SESSIONS), ReadMode.LINEARIZABLE).thenCompose(read -> thread.afterInput()
-                .thenApply(now -> {
+        return kv.find(Op.Range.of(SessionKeys.SESSIONS), ReadMode.LINEARIZABLE)
+                .thenCompose(read -> thread.afterInput().thenApply(now -> {
                     if (request.gone().isDone()) {
                         throw new Refusal(500, "the lock is not released: the connection or the port has closed");
                     }

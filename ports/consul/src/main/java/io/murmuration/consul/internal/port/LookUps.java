@@ -149,10 +149,13 @@ public final class LookUps {
     /** Holds the news back that a service is gone, while its node has just come back. */
     private CompletionStage<Answer> askCatalogue(Request request) {
         return ask(request).thenCompose(answer -> {
-            if (!lacksAwaited(request) || request.text("index").equals(answer.headers().get("X-Consul-Index"))) {
+            if (!lacksAwaited(request)
+                    || request.text("index").equals(answer.headers().get("X-Consul-Index"))) {
                 return CompletableFuture.completedStage(answer);
             }
-            return until(PATIENCE, () -> !lacksAwaited(request) || request.gone().isDone())
+            return until(
+                            PATIENCE,
+                            () -> !lacksAwaited(request) || request.gone().isDone())
                     .thenCompose(over -> routes.apply(request.until(CompletableFuture.completedFuture(null))));
         });
     }

@@ -1,8 +1,6 @@
 package io.murmuration.consul.internal.port;
 
 import akka.actor.typed.ActorSystem;
-import io.murmuration.consul.internal.session.SessionRoutes;
-import io.murmuration.consul.internal.session.NodeSessions;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -23,6 +21,8 @@ import io.murmuration.consul.internal.catalog.Datacenters;
 import io.murmuration.consul.internal.check.Prober;
 import io.murmuration.consul.internal.kv.KvRoutes;
 import io.murmuration.consul.internal.rights.Senders;
+import io.murmuration.consul.internal.session.NodeSessions;
+import io.murmuration.consul.internal.session.SessionRoutes;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.security.LiveKeys;
@@ -112,11 +112,12 @@ final class Server {
         kvRoutes = new KvRoutes(kv, thread, datacenters, settings.memoryBytes() / 4);
         sessions = new NodeSessions(coordination, thread, agent, view);
         routes = new Routes(
-                senders,
-                status,
-                new CatalogRoutes(datacenters),
-                new AgentRoutes(agent, maintenances, view, members, this::restored),
-                kvRoutes).with(new SessionRoutes(coordination, thread, sessions, kvRoutes, datacenters));
+                        senders,
+                        status,
+                        new CatalogRoutes(datacenters),
+                        new AgentRoutes(agent, maintenances, view, members, this::restored),
+                        kvRoutes)
+                .with(new SessionRoutes(coordination, thread, sessions, kvRoutes, datacenters));
         lookUps = new LookUps(node, thread, view, members, routes::answer);
     }
 

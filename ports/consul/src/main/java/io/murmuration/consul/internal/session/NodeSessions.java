@@ -188,7 +188,9 @@ public final class NodeSessions {
                 : copy.caughtUp(KeyRange.single(SessionKeys.checked(node, id)));
     }
 
-    /** This node knows its own instances better than the catalogue, which loses them in an outage. */
+    /**
+     * This node knows its own instances better than the catalogue, which loses them in an outage.
+     */
     private Map<String, Health> healthAt(String node) {
         List<InstanceEntry> entries = new ArrayList<>(view.ofNode(node));
         if (node.equals(agent.node())) {

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * @param checks the ids of all its checks
  * @param json what clients see of it
  */
-record SessionRequest(String node, Duration ttl, Duration delay, boolean deletes, List<String> checks, ObjectNode json) {
+record SessionRequest(
+        String node, Duration ttl, Duration delay, boolean deletes, List<String> checks, ObjectNode json) {
 
     /** The check that passes while a node lives. */
     static final String OF_NODE = "serfHealth";
@@ -75,8 +76,10 @@ record SessionRequest(String node, Duration ttl, Duration delay, boolean deletes
         if (!plain.isEmpty()) {
             json.set("Checks", Json.of(plain));
         }
-        List<String> checks =
-                Stream.of(plain, ofNode, ofServices).flatMap(List::stream).distinct().toList();
+        List<String> checks = Stream.of(plain, ofNode, ofServices)
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
         return new SessionRequest(
                 fields.text("Node", 1_024),
                 ttlOf(fields.text("TTL")),

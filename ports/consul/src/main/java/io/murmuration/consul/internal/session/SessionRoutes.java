@@ -128,7 +128,8 @@ public final class SessionRoutes {
 
     private CompletionStage<Answer> query(Request request, Sender sender, String id, String ofNode) {
         return admitted(request, sender)
-                .thenCompose(allowed -> keys.query(request, SessionKeys.SESSIONS, Bytes.of(id), all -> json(all, ofNode)))
+                .thenCompose(
+                        allowed -> keys.query(request, SessionKeys.SESSIONS, Bytes.of(id), all -> json(all, ofNode)))
                 // The role may have been taken away while the query waited.
                 .thenCompose(answer -> sender.hasRole().thenApply(allowed -> answer));
     }
@@ -136,7 +137,8 @@ public final class SessionRoutes {
     private static Answer json(List<KeyValue> sessions, String ofNode) {
         return Answer.json(Body.array(
                 sessions.stream()
-                        .filter(entry -> ofNode.isEmpty() || ConsulSession.of(entry).node().equalsIgnoreCase(ofNode))
+                        .filter(entry -> ofNode.isEmpty()
+                                || ConsulSession.of(entry).node().equalsIgnoreCase(ofNode))
                         .map(SessionRoutes::json)
                         .toList(),
                 false));
@@ -166,7 +168,8 @@ public final class SessionRoutes {
                         allowed -> thread.take(kv.find(Op.Range.of(SessionKeys.session(id)), ReadMode.LINEARIZABLE)))
                 .thenCompose(read -> {
                     Optional<KeyValue> found = read.first();
-                    boolean isOwn = found.isEmpty() || ConsulSession.of(found.get()).user().equals(sender.name());
+                    boolean isOwn = found.isEmpty()
+                            || ConsulSession.of(found.get()).user().equals(sender.name());
                     return (isOwn ? PortThread.done() : sender.mayWrite(List.of(KeyRange.ALL)))
                             .thenApply(allowed -> found);
                 });

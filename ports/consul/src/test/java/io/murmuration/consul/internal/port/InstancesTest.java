@@ -179,8 +179,9 @@ class InstancesTest {
     void aQueryWithTheIndexOfAnotherNodeWaitsOnlyIfItHasTheSameAnswer() {
         one.register(WEB);
         List<String> paths = List.of("health/service/web", "catalog/services", "catalog/nodes", "health/state/any");
-        List<Long> before =
-                paths.stream().map(path -> two.get(path + "?consistent").index()).toList();
+        List<Long> before = paths.stream()
+                .map(path -> two.get(path + "?consistent").index())
+                .toList();
         for (int i = 0; i < paths.size(); i++) {
             CompletableFuture<TestPort.Reply> same = one.send("GET", paths.get(i) + "?index=" + before.get(i), "");
             long index = one.get(paths.get(i)).index();

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 class LinkedSiteTest {
 
     private static void copy(Cluster cluster, boolean complete) {
-        SiteState state = new SiteState("west", "", complete, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
+        SiteState state =
+                new SiteState("west", "", complete, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
         cluster.await(cluster.node(1)
                 .coordination()
                 .kv()
@@ -76,7 +77,8 @@ class LinkedSiteTest {
                     .kv()
                     .commitSite(Txn.of(Op.put(SiteKeys.state("west"), state.encode()))));
             OwnLinks.of(cluster.node(1).system()).add("west", new SiteScope(Set.of("mine"), Set.of()));
-            Function<String, Integer> status = path -> port.get(path + "dc=West").status();
+            Function<String, Integer> status =
+                    path -> port.get(path + "dc=West").status();
 
             assertThat(List.of("health/service/web?", "health/service/other?", "kv/apps/a?", "kv/more/?"))
                     .map(status)

@@ -93,8 +93,8 @@ class LookUpsTest {
         other.register("{'Name':'mail'}");
         pass(11);
 
-        assertThat(waiting).allSatisfy(query -> assertThat(query)
-                .isCompletedWithValueMatching(reply -> reply.status() == 500));
+        assertThat(waiting)
+                .allSatisfy(query -> assertThat(query).isCompletedWithValueMatching(reply -> reply.status() == 500));
         assertThat(List.of("health/service/mail", "catalog/services?stale", "kv/a?stale", "status/leader"))
                 .allSatisfy(path -> assertThat(port.get(path))
                         .matches(reply -> reply.status() == 500 && reply.text().contains("behind the majority")));

@@ -127,7 +127,9 @@ class SessionsTest {
         cluster.faults().isolate(cluster.node(2));
         pass(60);
         cluster.faults().heal();
-        cluster.await("a renewal", () -> two.call("PUT", "session/renew/" + session, "").status() != 500);
+        cluster.await(
+                "a renewal",
+                () -> two.call("PUT", "session/renew/" + session, "").status() != 500);
         pass(15);
         assertThat(lives(session)).isTrue();
     }
@@ -142,7 +144,9 @@ class SessionsTest {
         assertThat(List.of(lives(session), lives(fromAfar))).containsOnly(true);
 
         one.put("agent/check/fail/service:web", "");
-        assertThat(one.call("PUT", "session/create", "{'Checks':['service:web']}").text()).contains("critical state");
+        assertThat(one.call("PUT", "session/create", "{'Checks':['service:web']}")
+                        .text())
+                .contains("critical state");
         one.put("agent/check/pass/service:web", "");
         pass(1);
         assertThat(List.of(lives(session), lives(fromAfar))).containsOnly(false);
@@ -167,7 +171,8 @@ class SessionsTest {
         two.put("kv/" + sibling + "?flags=9", "");
         pass(310);
 
-        assertThat(two.get("kv/" + "k".repeat(4_090) + "?recurse").all("/Flags")).containsExactly("7", "9");
+        assertThat(two.get("kv/" + "k".repeat(4_090) + "?recurse").all("/Flags"))
+                .containsExactly("7", "9");
         assertThat(two.get("kv/k?recurse").all("/Session")).containsExactly(session, "");
         two.put("session/destroy/" + session, "");
         assertThat(entry(key).has("Session")).isFalse();
@@ -185,7 +190,8 @@ class SessionsTest {
                 String.join(",", Collections.nCopies(128, set)));
 
         assertThat(seconds)
-                .extracting(second -> two.call("PUT", "txn", "[" + set + "," + second + "]").status())
+                .extracting(second ->
+                        two.call("PUT", "txn", "[" + set + "," + second + "]").status())
                 .containsExactly(409, 409, 400, 400, 501, 413);
         assertThat(two.get("kv/a").status()).isEqualTo(404);
     }

@@ -95,7 +95,11 @@ public final class Server implements ZnodeListener {
         connections = new Connections(effects, settings.bufferBytes(), random);
         watches = new Watches(connections, settings.watchBytes());
         reads = new Reads(connections, watches, replica::effort, settings.bufferBytes() / 4);
-        writes = new Writes(effects, connections, settings.bufferBytes() / 4, () -> replica.status().level());
+        writes = new Writes(
+                effects,
+                connections,
+                settings.bufferBytes() / 4,
+                () -> replica.status().level());
         sessions = new Sessions(effects, connections, settings, random);
     }
 

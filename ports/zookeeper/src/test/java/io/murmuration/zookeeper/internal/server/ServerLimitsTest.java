@@ -39,7 +39,10 @@ class ServerLimitsTest {
     }
 
     private static boolean setWatches(TestClient client, int count) {
-        return client.ask(Types.SET_WATCHES, out -> out.i8(0).i4(0).texts(paths(count)).i4(0)) != null;
+        return client.ask(
+                        Types.SET_WATCHES,
+                        out -> out.i8(0).i4(0).texts(paths(count)).i4(0))
+                != null;
     }
 
     private static boolean watch(TestClient client, String path) {
@@ -101,7 +104,10 @@ class ServerLimitsTest {
 
         assertThat(new TestClient(port).connect(moved.session, null, 0)).isZero();
         assertThat(holdsLock(moved)).as("until its client knows").isTrue();
-        assertThat(moved.moveTo(port).password).as("the answer: expired").isNotNull().isNotEqualTo(moved.password);
+        assertThat(moved.moveTo(port).password)
+                .as("the answer: expired")
+                .isNotNull()
+                .isNotEqualTo(moved.password);
         assertThat(holdsLock(moved)).isFalse();
     }
 
