@@ -38,8 +38,9 @@ final class Link implements ElectionListener {
         this.open = open;
     }
 
-    synchronized void campaign(Election election) {
+    synchronized Candidacy campaign(Election election) {
         candidacy = election.campaign("", this);
+        return candidacy;
     }
 
     @Override

@@ -58,8 +58,19 @@ public final class Links {
             Home home = new Home(coordination.kv(), members.view().self(), wallMillis(system));
             for (LinkSettings settings : links) {
                 Link link = new Link(home, settings, () -> open.apply(settings));
-                link.campaign(election(coordination, settings.site()));
-                system.getWhenTerminated().thenRun(() -> link.stopped("this node has ended"));
+                Election election = election(coordination, settings.site());
+                link.campaign(election);
+                StandIn standIn = new StandIn(
+                        home,
+                        settings,
+                        () -> open.apply(settings),
+                        coordination.election("murmuration/stand-in/" + settings.site()));
+                Election.Observation leaders = election.observe(standIn::observe);
+                system.getWhenTerminated().thenRun(() -> {
+                    link.stopped("this node has ended");
+                    leaders.close();
+                    standIn.stop();
+                });
             }
         });
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.ActorSystem;
 import com.typesafe.config.ConfigFactory;
+import io.murmuration.consensus.Candidacy;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.ElectionListener;
 import io.murmuration.consensus.Kv;
@@ -225,6 +226,42 @@ class LinkTest {
         assertThat(keys(east, "/_sites/west/")).containsOnlyKeys("/bound");
         assertThat(east.await(kv(east).get("/_sites/west//bound")).orElseThrow().session())
                 .isZero();
+    }
+
+    @Test
+    void aLeaderThatIsNoLinkKeepsItsOfficeAndDoesNotStopTheCopy() {
+        CompletableFuture<Leadership> office = new CompletableFuture<>();
+        Candidacy foreign = east.node(1).coordination().election("sites/west").campaign("", new ElectionListener() {
+            @Override
+            public void started(Leadership leadership) {
+                office.complete(leadership);
+            }
+
+            @Override
+            public void stopped(String why) {}
+        });
+        Leadership leadership = east.await(office);
+        link(east.node(2));
+        west.await(kv(west).put("prices/tea", "3"));
+        awaitEqual();
+        assertThat(status().node()).isEqualTo("node-2 (stand-in)");
+
+        // A node that comes later must not take the writes of the stand-in for those of the leader.
+        link(east.node(1));
+        pass(Duration.ofSeconds(12));
+        east.faults().crash(east.node(2));
+        west.await(kv(west).put("prices/tea", "4"));
+        awaitEqual();
+        assertThat(status().node()).isEqualTo("node-1 (stand-in)");
+        assertThat(leadership.isValid()).isTrue();
+
+        foreign.close();
+        await("the link leads", () -> status().node().equals("node-1"));
+        pass(Duration.ofSeconds(2));
+        int before = attempts.get();
+        pass(Duration.ofSeconds(25));
+        assertThat(attempts).hasValue(before);
+        assertThat(keys(east, "/_elections/murmuration/")).isEmpty();
     }
 
     @Test
