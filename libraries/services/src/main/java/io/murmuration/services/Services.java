@@ -374,10 +374,12 @@ public final class Services implements Extension {
         return external.endMaintenance(service, id);
     }
 
-    /** Reads the instances of a service that are in rotation, linearizably, sorted by id. */
+    /**
+     * Reads the instances of a service that are in rotation, linearizably, sorted by id. If one is
+     * of a member that this node has never heard of, it waits up to two seconds for news of that.
+     */
     public CompletionStage<List<ServiceInstance>> find(String service) {
-        return external.list(service)
-                .thenApply(all -> all.stream().filter(this::isInRotation).toList());
+        return external.find(service);
     }
 
     /**

@@ -15,11 +15,6 @@ public final class Rotation {
 
     private Rotation() {}
 
-    /** Returns whether an instance is in rotation for a node that has this view. */
-    public static boolean includes(ServiceInstance instance, MembershipView view) {
-        return instance.isUsable() && isAlive(instance, view);
-    }
-
     /**
      * Returns whether the member of the instance is alive, as far as the view says. An instance
      * that lives in the member's own process is gone when the member has left or runs as a newer

@@ -11,7 +11,6 @@ import io.murmuration.consensus.internal.client.RangeFollower;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
-import io.murmuration.services.catalog.Rotation;
 import io.murmuration.services.catalog.SiteKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +69,7 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
         this.site = site;
         this.members = members;
         this.changed = changed;
-        unknown = new UnknownMembers(members);
+        unknown = new UnknownMembers(members, kv.timing());
         range = KeyRange.prefix(
                 (site.isEmpty() ? Bytes.EMPTY : SiteKeys.copies(site)).concat(InstanceCodec.prefix(service)));
         follower = new RangeFollower(kv, range, this);
@@ -114,7 +113,7 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
             instances = read;
             capitals = names;
             if (!isRead && site.isEmpty()) {
-                unknown.find(read.values().stream(), kv.timing(), this::tell);
+                unknown.find(read.values().stream(), this::tell);
             }
             isRead = true;
             tell();
@@ -241,7 +240,7 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
             found.add(entry.getValue());
         }
         List<ServiceInstance> joined = Maintenance.joined(found);
-        joined.removeIf(instance -> !Rotation.includes(instance, members.view()) || unknown.own(instance));
+        joined.removeIf(instance -> !instance.isUsable() || !unknown.isAlive(instance));
         return joined;
     }
 

@@ -20,7 +20,6 @@ import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
-import io.murmuration.services.catalog.Rotation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,7 +186,20 @@ public final class ExternalInstances {
 
     /** Returns whether this node's clients use an instance. */
     public boolean isInRotation(ServiceInstance instance) {
-        return Rotation.includes(instance, members.view());
+        return instance.isUsable() && members.isAlive(instance);
+    }
+
+    /** Returns the instances of a service that are in rotation, sorted by id. */
+    public CompletionStage<List<ServiceInstance>> find(String service) {
+        return list(service)
+                .thenCompose(all -> {
+                    CompletableFuture<Void> settled = new UnknownMembers(members, kv.timing()).settle(all.stream());
+                    // After a wait, a second read is current, and ends on the client's thread.
+                    return settled.isDone()
+                            ? CompletableFuture.completedStage(all)
+                            : settled.thenCompose(waited -> list(service));
+                })
+                .thenApply(all -> all.stream().filter(this::isInRotation).toList());
     }
 
     /** Returns all instances of a service, sorted by id. */

@@ -5,9 +5,12 @@ import io.murmuration.membership.MembershipListener;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.Rotation;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +20,11 @@ import java.util.function.LongSupplier;
  * The newest view of the members, and who wants to know when a member comes or goes. Thread-safe.
  */
 public final class Members implements MembershipListener {
+
+    private static final int MOST_ABSENT = 10_000;
+
+    /** The newest processes, by name, that have instances and were awaited in vain. */
+    private final Map<String, Long> absent = Collections.synchronizedMap(BoundedMap.firstInFirstOut(MOST_ABSENT));
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Restarts restarts;
@@ -50,6 +58,38 @@ public final class Members implements MembershipListener {
     /** Returns the newest view. */
     public MembershipView view() {
         return view;
+    }
+
+    /**
+     * Says whether the member of an instance is neither declared dead, nor has died before this
+     * node joined. {@link UnknownMembers} finds out the second.
+     */
+    public boolean isAlive(ServiceInstance instance) {
+        MembershipView now = view;
+        return Rotation.isAlive(instance, now) && !(isUnknown(instance, now) && isGivenUp(instance));
+    }
+
+    /** Says whether an instance lives in a member that this node neither knows nor has given up. */
+    boolean isUnheardOf(ServiceInstance instance) {
+        return isUnknown(instance, view) && !isGivenUp(instance);
+    }
+
+    /** Takes the member of an instance for dead until it is heard of. */
+    void giveUp(ServiceInstance instance) {
+        if (isUnheardOf(instance)) {
+            absent.merge(instance.node(), instance.uid(), Math::max);
+        }
+    }
+
+    private boolean isGivenUp(ServiceInstance instance) {
+        Long uid = absent.get(instance.node());
+        return uid != null && instance.uid() <= uid;
+    }
+
+    private static boolean isUnknown(ServiceInstance instance, MembershipView view) {
+        return instance.uid() != 0
+                && !view.byName().containsKey(instance.node())
+                && view.byName().containsKey(view.self());
     }
 
     /** Notes an instance that an answer lacks from now on, for {@link #awaited}. */

@@ -3,13 +3,12 @@ package io.murmuration.management.internal.http;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
-import io.murmuration.membership.member.MembershipView;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
-import io.murmuration.services.catalog.Rotation;
 import io.murmuration.services.internal.CatalogCopy;
+import io.murmuration.services.internal.UnknownMembers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,15 +31,15 @@ final class PrometheusRoute implements Pages.Reader {
     private static final Pattern NOT_IN_LABELS = Pattern.compile("[^a-zA-Z0-9_]");
 
     private final Set<String> tags;
-    private final MembershipView view;
+    private final UnknownMembers members;
     private final JsonGenerator json;
 
     /** The instance that was read last, and the marks of maintenance behind it. */
     private final List<ServiceInstance> next = new ArrayList<>();
 
-    private PrometheusRoute(Set<String> tags, MembershipView view, JsonGenerator json) {
+    private PrometheusRoute(Set<String> tags, UnknownMembers members, JsonGenerator json) {
         this.tags = tags;
-        this.view = view;
+        this.members = members;
         this.json = json;
     }
 
@@ -64,9 +63,9 @@ final class PrometheusRoute implements Pages.Reader {
         query.refuseOthers();
         store.requireRegistrations();
         Pages pages = Pages.of(store, ranges.get(0));
-        MembershipView view = store.services().members().view();
+        UnknownMembers members = ServiceRoutes.membersOfRead(store);
         Listing.Content content = json -> {
-            PrometheusRoute targets = new PrometheusRoute(tags, view, json);
+            PrometheusRoute targets = new PrometheusRoute(tags, members, json);
             pages.forEach(targets);
             for (KeyRange further : ranges.subList(1, ranges.size())) {
                 pages.forEach(further, targets);
@@ -77,7 +76,7 @@ final class PrometheusRoute implements Pages.Reader {
     }
 
     @Override
-    public void read(KeyValue entry) throws IOException {
+    public void read(KeyValue entry) throws IOException, InterruptedException {
         boolean isMark = Maintenance.isMark(entry.key());
         if (!isMark) {
             writeNext();
@@ -88,15 +87,13 @@ final class PrometheusRoute implements Pages.Reader {
         }
     }
 
-    private void writeNext() throws IOException {
+    private void writeNext() throws IOException, InterruptedException {
         if (next.isEmpty()) {
             return;
         }
         ServiceInstance instance = Maintenance.joined(next).get(0);
         next.clear();
-        if (instance.port() != 0
-                && Rotation.isAlive(instance, view)
-                && instance.tags().containsAll(tags)) {
+        if (instance.port() != 0 && instance.tags().containsAll(tags) && ServiceRoutes.isAlive(instance, members)) {
             String host = instance.address().contains(":") ? "[" + instance.address() + "]" : instance.address();
             json.writeStartObject();
             json.writeArrayFieldStart("targets");

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
-import io.murmuration.services.Services;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
@@ -14,6 +13,7 @@ import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
 import io.murmuration.services.internal.CatalogCopy;
 import io.murmuration.services.internal.ExternalInstances;
+import io.murmuration.services.internal.UnknownMembers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,13 +38,13 @@ final class ServiceRoutes {
         store.requireRegistrations();
         if (name.isEmpty() && health) {
             Pages all = Pages.of(store, KeyRange.prefix(InstanceCodec.prefix("")));
-            return new Listing(all, json -> write(tally(all, store.services()), json));
+            return new Listing(all, json -> write(tally(all, membersOfRead(store)), json));
         } else if (name.isEmpty()) {
             KeyRange all = KeyRange.prefix(InstanceCodec.prefix(""));
             Pages keys = Pages.of(store, new Op.Range(all, 0, 0, true, false, false));
             return new Listing(keys, json -> count(json, keys));
         }
-        Services services = store.services();
+        UnknownMembers members = membersOfRead(store);
         Pages pages = Pages.of(store, KeyRange.prefix(InstanceCodec.prefix(ServiceDefinition.checkedName(name.get()))));
         return new Listing(pages, json -> {
             json.writeStringField("name", name.get());
@@ -53,11 +53,11 @@ final class ServiceRoutes {
             pages.forEach(entry -> {
                 // The mark of an instance in maintenance follows it.
                 if (!Maintenance.isMark(entry.key())) {
-                    write(next, services, json);
+                    write(next, members, json);
                 }
                 CatalogCopy.decoded(entry).ifPresent(next::add);
             });
-            write(next, services, json);
+            write(next, members, json);
             json.writeEndArray();
         });
     }
@@ -75,28 +75,41 @@ final class ServiceRoutes {
 
     static Map<String, Tally> tally(ClusterStore store) throws IOException, InterruptedException {
         Pages all = Pages.of(store, KeyRange.prefix(InstanceCodec.prefix("")));
-        return all.count() == 0 ? Map.of() : tally(all, store.services());
+        return all.count() == 0 ? Map.of() : tally(all, membersOfRead(store));
     }
 
-    private static Map<String, Tally> tally(Pages all, Services services) throws IOException, InterruptedException {
+    private static Map<String, Tally> tally(Pages all, UnknownMembers members)
+            throws IOException, InterruptedException {
         Map<String, Tally> tallies = new TreeMap<>();
         List<ServiceInstance> next = new ArrayList<>();
-        Runnable count = () -> {
-            for (ServiceInstance each : Maintenance.joined(next)) {
-                int used = services.isInRotation(each) ? 1 : 0;
-                tallies.merge(
-                        each.service(), new Tally(1, used, each.health() == Health.PASSING ? used : 0), Tally::plus);
-            }
-            next.clear();
-        };
         all.forEach(entry -> {
             if (!Maintenance.isMark(entry.key())) {
-                count.run();
+                add(next, members, tallies);
             }
             CatalogCopy.decoded(entry).ifPresent(next::add);
         });
-        count.run();
+        add(next, members, tallies);
         return tallies;
+    }
+
+    /** Counts an instance with its mark, and forgets them. */
+    private static void add(List<ServiceInstance> next, UnknownMembers members, Map<String, Tally> tallies)
+            throws InterruptedException {
+        for (ServiceInstance each : Maintenance.joined(next)) {
+            int used = each.isUsable() && isAlive(each, members) ? 1 : 0;
+            tallies.merge(each.service(), new Tally(1, used, each.health() == Health.PASSING ? used : 0), Tally::plus);
+        }
+        next.clear();
+    }
+
+    static UnknownMembers membersOfRead(ClusterStore store) {
+        return new UnknownMembers(store.services().members(), store.kv().timing());
+    }
+
+    /** Says whether the member of an instance lives, as soon as that is known. */
+    static boolean isAlive(ServiceInstance instance, UnknownMembers members) throws InterruptedException {
+        StoreRoutes.await(members.settle(instance));
+        return members.isAlive(instance);
     }
 
     private static void write(Map<String, Tally> tallies, JsonGenerator json) throws IOException {
@@ -112,9 +125,10 @@ final class ServiceRoutes {
     }
 
     /** Writes an instance with its mark, and forgets them. */
-    private static void write(List<ServiceInstance> next, Services services, JsonGenerator json) throws IOException {
+    private static void write(List<ServiceInstance> next, UnknownMembers members, JsonGenerator json)
+            throws IOException, InterruptedException {
         for (ServiceInstance each : Maintenance.joined(next)) {
-            json.writeTree(instance(each).put("in_rotation", services.isInRotation(each)));
+            json.writeTree(instance(each).put("in_rotation", each.isUsable() && isAlive(each, members)));
         }
         next.clear();
     }

@@ -93,6 +93,19 @@ class PrometheusRouteTest {
     }
 
     @Test
+    void theInstancesOfAMemberThatHasDiedBeforeThisNodeJoinedAreOutOfRotation() throws IOException {
+        register("name=late&address=h&port=1");
+        MemoryNode.get(NODE.coordination()
+                .kv()
+                .commitRecipe(Txn.of(
+                        put(new ServiceInstance("late", "dead:2", "h", 2, Map.of(), "dead", 7, Health.PASSING, "")))));
+
+        assertThat(targets("name=late")).containsExactly("h:1");
+        assertThat(NODE.ask(200, "GET", "/services?name=late", "").findValuesAsText("in_rotation"))
+                .containsExactly("false", "true");
+    }
+
+    @Test
     void invalidParametersAreRefused() throws IOException {
         String many = IntStream.rangeClosed(0, PrometheusRoute.NAMES)
                 .mapToObj(number -> "name=s" + number)

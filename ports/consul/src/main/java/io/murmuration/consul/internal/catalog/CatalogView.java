@@ -4,14 +4,12 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
-import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.membership.member.Member;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
-import io.murmuration.services.catalog.Rotation;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.internal.CatalogCopy;
 import io.murmuration.services.internal.Members;
@@ -52,7 +50,6 @@ public final class CatalogView implements AutoCloseable {
     private final @Nullable Members members;
 
     private final @Nullable UnknownMembers unknown;
-    private final Timing timing;
 
     /** Completed when it is known which members of the first read are alive. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
@@ -92,8 +89,7 @@ public final class CatalogView implements AutoCloseable {
         this.datacenter = datacenter;
         this.root = root;
         this.members = members;
-        unknown = members == null ? null : new UnknownMembers(members);
-        timing = kv.timing();
+        unknown = members == null ? null : new UnknownMembers(members, kv.timing());
         indexes = new Indexes(thread);
         catalogue = new RangeCopy(kv, root.concat(InstanceCodec.prefix("")), thread, this::changed);
         maintenance = members == null
@@ -149,7 +145,6 @@ public final class CatalogView implements AutoCloseable {
                         keys.stream()
                                 .flatMap(key -> Stream.ofNullable(catalogue.get(key)))
                                 .flatMap(entry -> CatalogCopy.decoded(entry).stream()),
-                        timing,
                         membersMoved);
             }
         }
@@ -303,9 +298,7 @@ public final class CatalogView implements AutoCloseable {
         try {
             InstanceCodec.Stored stored = InstanceCodec.stored(key, entry.value());
             ServiceInstance instance = stored.instance();
-            if (members != null
-                    && unknown != null
-                    && (!Rotation.isAlive(instance, members.view()) || unknown.own(instance))) {
+            if (unknown != null && !unknown.isAlive(instance)) {
                 return null;
             }
             String reason = reasonOf(Maintenance.key(instance.service(), instance.id()));
