@@ -166,8 +166,8 @@ class ConsulPortTest {
             asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
                     + exchange.getRequestHeaders().getFirst("A"));
             exchange.getResponseHeaders().set("Location", "/200");
-            exchange.sendResponseHeaders(
-                    Integer.parseInt(exchange.getRequestURI().getPath().substring(1)), 0);
+            int wanted = Integer.parseInt(exchange.getRequestURI().getPath().substring(1));
+            exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Host") ? wanted : 400, 0);
             exchange.getResponseBody().write("secret".getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
@@ -175,7 +175,8 @@ class ConsulPortTest {
         try {
             String at = "127.0.0.1:" + backend.getAddress().getPort();
             String checks = "[{'TCP':'AT'@},{'HTTP':'http://AT/201?secret','Method':'POST','Header':{'A':['b']}@},"
-                    + "{'HTTP':'http://AT/429'@},{'HTTP':'http://AT/302'@}]";
+                    + "{'HTTP':'http://AT/429'@},{'HTTP':'http://AT/302','DisableRedirects':true@},"
+                    + "{'HTTP':'http://AT/303','Method':'PUT','Header':{'A':['c'],'Host':[]}@}]";
             assertThat(status(
                             "PUT",
                             "agent/service/register",
@@ -189,8 +190,12 @@ class ConsulPortTest {
                                     join(send("GET", "agent/checks", "")).body())
                             .containsSubsequence(
                                     "passing", "Success", "passing", "201 Created", "warning", "429", "critical", "302")
+                            .contains("302 Found, but the check has DisableRedirects")
+                            .contains("/303, redirected to http://" + at + ": 200 OK")
                             .doesNotContain("secret"));
-            assertThat(asked).containsExactlyInAnyOrder("POST /201?secret b", "GET /429 null", "GET /302 null");
+            assertThat(asked)
+                    .containsExactlyInAnyOrder(
+                            "POST /201?secret b", "GET /429 null", "GET /302 null", "PUT /303 c", "GET /200 c");
         } finally {
             backend.stop(0);
         }

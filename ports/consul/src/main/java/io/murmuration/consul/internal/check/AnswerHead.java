@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the status of an HTTP answer and the end of its headers. A check needs no header, so none
- * is kept, and none is a reason to fail.
+ * Finds the status of an HTTP answer, where it redirects to, and the end of its headers. No other
+ * header is kept, and none is a reason to fail.
  */
 final class AnswerHead {
 
@@ -15,6 +15,7 @@ final class AnswerHead {
     /** Of the first line. */
     private static final int KEPT = 64;
 
+    private static final String LOCATION = "Location:";
     private static final String PROTOCOL = "HTTP/";
     private static final Pattern STATUS = Pattern.compile("(?s)HTTP/\\d\\.\\d +([1-9]\\d\\d)( .*)?");
     private static final int SWITCHING = 101;
@@ -27,6 +28,7 @@ final class AnswerHead {
 
     private int status;
     private String problem = "";
+    private String location = "";
 
     /** Takes the next byte, and returns whether it needs more. */
     boolean take(byte next) {
@@ -34,13 +36,18 @@ final class AnswerHead {
             problem = "the answer has more than " + (MOST_BYTES >> 20) + " MiB of headers";
         } else if (next == '\n') {
             endLine();
-        } else if (next != '\r' && line.length() < KEPT) {
+        } else if (next != '\r' && line.length() < kept()) {
             line.append((char) (next & 0xff));
             if (named == 0 && line.length() <= PROTOCOL.length() && !PROTOCOL.startsWith(line.toString())) {
                 problem = "the answer is no HTTP";
             }
         }
         return status == 0 && problem.isEmpty();
+    }
+
+    /** Of a location that is too long, so much is kept that it is known to be. */
+    private int kept() {
+        return Redirect.isStatus(named) ? KEPT + Redirect.LONGEST : KEPT;
     }
 
     private void endLine() {
@@ -55,6 +62,10 @@ final class AnswerHead {
             // Others may come before the answer itself, such as 103 Early Hints.
             status = named >= 200 || named == SWITCHING ? named : 0;
             named = 0;
+        } else if (Redirect.isStatus(named)
+                && location.isEmpty()
+                && line.toString().regionMatches(true, 0, LOCATION, 0, LOCATION.length())) {
+            location = line.substring(LOCATION.length()).strip();
         }
         line.setLength(0);
     }
@@ -62,6 +73,11 @@ final class AnswerHead {
     /** Returns the status; 0 until all headers have come. */
     int status() {
         return status;
+    }
+
+    /** Returns where it redirects to, with a character for each byte; empty if it does not. */
+    String location() {
+        return location;
     }
 
     /** Returns why there will be no status; empty while there may be one. */

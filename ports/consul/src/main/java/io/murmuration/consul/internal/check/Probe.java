@@ -51,7 +51,8 @@ public record Probe(
             Map<String, List<String>> headers,
             String body,
             boolean skipsVerify,
-            String serverName) {
+            String serverName,
+            boolean followsRedirects) {
 
         boolean hasTls() {
             return "https".equalsIgnoreCase(url.getScheme());
@@ -70,31 +71,44 @@ public record Probe(
             return URLDecoder.decode(both.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
         }
 
+        /** Returns the scheme, host and port. */
+        String origin() {
+            return url.getScheme() + "://" + authority();
+        }
+
+        String path() {
+            return url.getRawPath().isEmpty() ? "/" : url.getRawPath();
+        }
+
         String pathAndQuery() {
-            return (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
-                    + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+            return path() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
         }
     }
 
     static Probe parse(Fields fields) {
         String url = fields.text("HTTP");
         String tcp = fields.text("TCP", CheckDefinition.NAME);
-        Http http = url.isEmpty() ? null : http(url, fields);
-        Matcher at = HOST_AND_PORT.matcher(http == null ? tcp : http.authority());
-        Refusal.require(
-                at.matches() && (http != null || at.group(3) != null),
-                "Invalid check: " + Refusal.quoted(http == null ? tcp : http.authority()) + " is no host and port");
-        int port = at.group(3) != null ? Integer.parseInt(at.group(3)) : http != null && http.hasTls() ? 443 : 80;
-        Refusal.require(port > 0 && port <= 65_535, "Invalid check: the port must be from 1 to 65535");
-        String host = at.group(1) != null ? at.group(1) : at.group(2).isEmpty() ? "localhost" : at.group(2);
+        Http http = url.isEmpty() ? null : http(url(url), fields);
         Duration timeout = fields.duration("Timeout");
         timeout = timeout.compareTo(Duration.ZERO) <= 0
                 ? USUAL_TIMEOUT
                 : timeout.compareTo(LONGEST_TIMEOUT) < 0 ? timeout : LONGEST_TIMEOUT;
-        return new Probe(http == null ? tcp : url, host, port, timeout, http);
+        return of(http == null ? tcp : url, timeout, http);
     }
 
-    private static Http http(String text, Fields fields) {
+    static Probe of(String target, Duration timeout, @Nullable Http http) {
+        String authority = http == null ? target : http.authority();
+        Matcher at = HOST_AND_PORT.matcher(authority);
+        Refusal.require(
+                at.matches() && (http != null || at.group(3) != null),
+                "Invalid check: " + Refusal.quoted(authority) + " is no host and port");
+        int port = at.group(3) != null ? Integer.parseInt(at.group(3)) : http != null && http.hasTls() ? 443 : 80;
+        Refusal.require(port > 0 && port <= 65_535, "Invalid check: the port must be from 1 to 65535");
+        String host = at.group(1) != null ? at.group(1) : at.group(2).isEmpty() ? "localhost" : at.group(2);
+        return new Probe(target, host, port, timeout, http);
+    }
+
+    static URI url(String text) {
         URI url;
         try {
             url = new URI(new URI(escaped(text)).toASCIIString());
@@ -104,6 +118,10 @@ public record Probe(
         Refusal.require(
                 String.valueOf(url.getScheme()).matches("(?i)https?") && url.getRawAuthority() != null,
                 "Invalid check: HTTP must begin with http:// or https://");
+        return url;
+    }
+
+    private static Http http(URI url, Fields fields) {
         String method = fields.text("Method", CheckDefinition.NAME);
         Refusal.require(
                 method.isEmpty() || WORD.matcher(method).matches(), "Invalid check: Method is no method of HTTP");
@@ -115,7 +133,8 @@ public record Probe(
                 headers(fields.object("Header")),
                 fields.text("Body"),
                 fields.isTrue("TLSSkipVerify"),
-                serverName);
+                serverName,
+                !fields.isTrue("DisableRedirects"));
     }
 
     /** Escapes what Consul takes in a user, path or query, and {@link URI} does not. */
@@ -150,6 +169,9 @@ public record Probe(
     ObjectNode json() {
         ObjectNode json =
                 Json.object().put(http == null ? "TCP" : "HTTP", target).put("Timeout", timeout.toNanos());
+        if (http != null && !http.followsRedirects) {
+            json.put("DisableRedirects", true);
+        }
         return http == null
                 ? json
                 : json.put("Method", http.method)
@@ -163,6 +185,6 @@ public record Probe(
     String shown() {
         return http == null
                 ? "TCP connect " + target
-                : "HTTP " + http.method + " " + http.url.getScheme() + "://" + http.authority() + http.url.getRawPath();
+                : "HTTP " + http.method + " " + http.origin() + http.url.getRawPath();
     }
 }

@@ -36,7 +36,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * One run of a check. Its output has nothing of the answer but the status. For the port's thread.
+ * One connection of a check. Its output says how that has ended, and has nothing of the answer but
+ * the status. For the port's thread.
  */
 public final class ProbeRun {
 
@@ -62,7 +63,7 @@ public final class ProbeRun {
     }
 
     private void end(Health health, String what) {
-        outcome.complete(new CheckOutcome(health, probe.shown() + ": " + what));
+        outcome.complete(new CheckOutcome(health, what));
     }
 
     /** Connects to the first of these addresses that accepts. */
@@ -159,12 +160,16 @@ public final class ProbeRun {
         if (credentials.length > 0) {
             headers.set("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
         }
-        http.headers()
-                .forEach((name, values) -> headers.set(
+        http.headers().forEach((name, values) -> {
+            // As in Consul, an empty value does not replace the usual one.
+            if (!headers.contains(name) || values.stream().anyMatch(value -> !value.isEmpty())) {
+                headers.set(
                         name,
                         values.stream()
                                 .map(value -> new AsciiString(value.getBytes(StandardCharsets.UTF_8)))
-                                .toList()));
+                                .toList());
+            }
+        });
         headers.set("Connection", "close").remove("Transfer-Encoding").remove("Content-Length");
         if (body.length > 0 || !http.method().equals("GET")) {
             headers.setInt("Content-Length", body.length);
@@ -218,13 +223,17 @@ public final class ProbeRun {
             int status = head.status();
             if (status == 0) {
                 fail(problem);
+            } else if (!head.location().isEmpty()) {
+                outcome.complete(new CheckOutcome(
+                        Health.CRITICAL,
+                        HttpResponseStatus.valueOf(status).toString(),
+                        new Redirect(status, head.location())));
             } else {
                 end(
                         status / 100 == 2
                                 ? Health.PASSING
                                 : status == TOO_MANY_REQUESTS ? Health.WARNING : Health.CRITICAL,
-                        HttpResponseStatus.valueOf(status)
-                                + (status / 100 == 3 ? ", and checks follow no redirect" : ""));
+                        HttpResponseStatus.valueOf(status) + (Redirect.isStatus(status) ? " without a Location" : ""));
             }
         }
     }

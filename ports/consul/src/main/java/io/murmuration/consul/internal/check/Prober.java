@@ -2,6 +2,7 @@ package io.murmuration.consul.internal.check;
 
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
+import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.services.api.Health;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -23,9 +24,12 @@ public final class Prober {
     /** A run with TLS takes as much heap as so many others. */
     private static final int TLS_PLACES = 8;
 
+    /** As in Consul, a run fails when it gets so many. */
+    private static final int REDIRECTS = 10;
+
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    /** Does the work of one run on the network. */
+    /** Does the work of one connection on the network. */
     @FunctionalInterface
     public interface Connector {
 
@@ -64,25 +68,80 @@ public final class Prober {
 
     /** Runs a check when it is its turn, if it is still wanted then. */
     void run(Probe probe, InetAddress client, boolean isSlow, BooleanSupplier isWanted, Done done) {
-        int places = probe.http() != null && probe.http().hasTls() ? TLS_PLACES : 1;
-        int slow = isSlow ? places : 0;
-        (isSlow ? lateAndSlow : late).add(() -> {
-            if (isWanted.getAsBoolean()) {
-                running += places;
-                runningSlow += slow;
-                long begun = thread.nowNanos();
-                attempt(probe, client)
-                        .thenAcceptAsync(
-                                outcome -> {
-                                    running -= places;
-                                    runningSlow -= slow;
-                                    done.accept(outcome, thread.nowNanos() - begun >= SLOW.toNanos());
-                                    proceed();
-                                },
-                                thread);
-            }
-        });
+        new Run(probe, client, isSlow, isWanted, done).enqueue();
         proceed();
+    }
+
+    /**
+     * One run of a check. After a redirect it waits for its turn again, as it may need more places,
+     * and {@link Targets} decides again. Its requests share the timeout.
+     */
+    private final class Run {
+
+        private final Probe first;
+        private final InetAddress client;
+        private final boolean isSlow;
+        private final BooleanSupplier isWanted;
+        private final Done done;
+        private Probe probe;
+        private int redirects;
+        private Duration spent = Duration.ZERO;
+
+        Run(Probe first, InetAddress client, boolean isSlow, BooleanSupplier isWanted, Done done) {
+            this.first = first;
+            this.client = client;
+            this.isSlow = isSlow;
+            this.isWanted = isWanted;
+            this.done = done;
+            probe = first;
+        }
+
+        void enqueue() {
+            int places = probe.http() != null && probe.http().hasTls() ? TLS_PLACES : 1;
+            int slow = isSlow ? places : 0;
+            (isSlow ? lateAndSlow : late).add(() -> {
+                if (isWanted.getAsBoolean()) {
+                    running += places;
+                    runningSlow += slow;
+                    long begun = thread.nowNanos();
+                    attempt(probe, client, spent)
+                            .thenAcceptAsync(
+                                    outcome -> {
+                                        running -= places;
+                                        runningSlow -= slow;
+                                        spent = spent.plusNanos(thread.nowNanos() - begun);
+                                        take(outcome);
+                                        proceed();
+                                    },
+                                    thread);
+                }
+            });
+        }
+
+        private void take(CheckOutcome outcome) {
+            Redirect redirect = outcome.redirect();
+            Probe.Http http = probe.http();
+            if (redirect == null || http == null) {
+                end(outcome.health(), outcome.output());
+                return;
+            }
+            try {
+                Refusal.require(http.followsRedirects(), "the check has DisableRedirects");
+                Refusal.require(redirects + 1 < REDIRECTS, "the check stops after " + REDIRECTS + " redirects");
+                probe = redirect.follow(first, probe);
+                redirects++;
+                enqueue();
+            } catch (Refusal refused) {
+                end(Health.CRITICAL, outcome.output() + ", but " + refused.getMessage());
+            }
+        }
+
+        /** The path of a redirect may be secret, or differ in each run, and is left out. */
+        private void end(Health health, String what) {
+            Probe.Http http = probe.http();
+            String via = redirects == 0 || http == null ? "" : ", redirected to " + http.origin();
+            done.accept(new CheckOutcome(health, first.shown() + via + ": " + what), spent.compareTo(SLOW) >= 0);
+        }
     }
 
     private void proceed() {
@@ -100,11 +159,11 @@ public final class Prober {
         return late.size() + lateAndSlow.size();
     }
 
-    private CompletionStage<CheckOutcome> attempt(Probe probe, InetAddress client) {
+    private CompletionStage<CheckOutcome> attempt(Probe probe, InetAddress client, Duration spent) {
         CompletableFuture<CheckOutcome> outcome = new CompletableFuture<>();
-        Consumer<String> fail = why -> outcome.complete(new CheckOutcome(Health.CRITICAL, probe.shown() + ": " + why));
+        Consumer<String> fail = why -> outcome.complete(new CheckOutcome(Health.CRITICAL, why));
         Runnable callOff = thread.after(
-                probe.timeout(),
+                spent.compareTo(probe.timeout()) < 0 ? probe.timeout().minus(spent) : Duration.ZERO,
                 () -> fail.accept("no answer within " + probe.timeout().toMillis() + " ms"));
         thread.take(targets.allowed(probe.host(), client))
                 .thenAccept(addresses -> {

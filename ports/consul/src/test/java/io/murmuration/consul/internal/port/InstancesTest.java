@@ -214,6 +214,9 @@ class InstancesTest {
                         "web", node + ":80", "10.0.0.1", 80, Map.of(), node, 7, Health.PASSING, "")));
         cluster.await(first.coordination().kv().commitRecipe(Txn.of(instance.apply("dead"))));
 
+        assertThat(cluster.await(Services.get(first.system()).find("web")))
+                .extracting(ServiceInstance::node)
+                .containsExactly(cluster.node(2).name());
         TestPort three = new TestPort(cluster, cluster.node(3));
         Balancer balancer = cluster.await(services.balancer("web", Balancing.ROUND_ROBIN));
 
@@ -224,6 +227,32 @@ class InstancesTest {
         cluster.await(first.coordination().kv().commitRecipe(Txn.of(instance.apply("joining"))));
         assertThat(three.get("health/service/web?consistent").all("/Node/Node"))
                 .containsExactly("joining", cluster.node(2).name());
+    }
+
+    @Test
+    void aCheckFollowsRedirectsOnlyToWhereItMayGoItself() {
+        one.names.putAll(Map.of("far", "10.2.0.9", "near", "10.1.0.9"));
+        one.redirects.putAll(Map.of(
+                "10.1.0.1", "https://near/secret",
+                "10.1.0.2", "http://far/",
+                "10.1.0.3", "//10.2.0.9",
+                "10.1.0.4", "again",
+                "10.1.0.5", "ftp://near/"));
+        for (int i = 1; i <= 5; i++) {
+            one.register(
+                    "{'Name':'web','ID':'w" + i + "','Check':{'HTTP':'http://10.1.0." + i + "','Interval':'1h'}}");
+        }
+        pass(2);
+
+        assertThat(one.passing("web")).containsExactly("w1");
+        assertThat(one.get("agent/checks").text())
+                .contains("HTTP GET http://10.1.0.1, redirected to https://near: run")
+                .containsSubsequence("redirected to http://far", "may not go to", "check-networks")
+                .contains("302 Found, but the check stops after 10 redirects")
+                .contains("302 Found, but its Location is no URL with http or https")
+                .doesNotContain("secret");
+        assertThat(one.probed).contains("10.1.0.9:443").allMatch(address -> address.startsWith("10.1."));
+        assertThat(one.probed).filteredOn("10.1.0.4:80"::equals).hasSize(10);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.murmuration.consul.internal.call.Request;
 import io.murmuration.consul.internal.check.CheckOutcome;
 import io.murmuration.consul.internal.check.Network;
 import io.murmuration.consul.internal.check.Prober;
+import io.murmuration.consul.internal.check.Redirect;
 import io.murmuration.consul.internal.check.Targets;
 import io.murmuration.services.api.Health;
 import io.murmuration.testkit.cluster.Cluster;
@@ -61,6 +62,9 @@ final class TestPort {
     /** The health that each check reports; null = checks get no answer. */
     volatile Health found = Health.PASSING;
 
+    /** Where the program at a host redirects checks to. */
+    final Map<String, String> redirects = new ConcurrentHashMap<>();
+
     /** The headers of requests. */
     final Map<String, String> headers = new ConcurrentHashMap<>();
 
@@ -78,7 +82,10 @@ final class TestPort {
         PortSettings settings = PortSettings.from(system.settings().config());
         Prober.Connector connector = (probe, addresses, outcome) -> {
             probed.add(addresses.get(0).getHostAddress() + ":" + probe.port());
-            if (found != null) {
+            if (redirects.containsKey(probe.host())) {
+                Redirect redirect = new Redirect(302, redirects.get(probe.host()));
+                outcome.complete(new CheckOutcome(Health.CRITICAL, "302 Found", redirect));
+            } else if (found != null) {
                 outcome.complete(new CheckOutcome(found, "run " + probed.size()));
             }
         };
