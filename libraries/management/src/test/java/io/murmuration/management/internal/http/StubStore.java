@@ -158,6 +158,9 @@ final class StubStore extends ClusterStore {
     }
 
     @Override
+    void requireRegistrations() {}
+
+    @Override
     public CompletionStage<GroupStatus> group(String endpoint) {
         GroupStatus other = groups.get(endpoint);
         if (other != null) {

@@ -46,7 +46,13 @@ class RedirectTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"301, POST, GET, ''", "302, HEAD, HEAD, ''", "303, PUT, GET, ''", "307, PUT, PUT, b", "308, POST, POST, b"})
+    @CsvSource({
+        "301, POST, GET, ''",
+        "302, HEAD, HEAD, ''",
+        "303, PUT, GET, ''",
+        "307, PUT, PUT, b",
+        "308, POST, POST, b"
+    })
     void theStatusDecidesOnMethodAndBody(int status, String method, String nextMethod, String body) {
         Probe first = probe("{'HTTP':'http://a','Method':'" + method + "','Body':'b','Header':{'Content-Type':['c']}}");
         Probe.Http next = follow(first, first, status, "/b").http();
