@@ -475,7 +475,7 @@ class ArbiterTest {
             Instance voter = platform.start(1).get(0);
             platform.pass(A_WHILE);
             MemoryDirectory image = voter.disk.afterCrash();
-            Session session = platform.await(voter.coordination.openSession(Duration.ofSeconds(120)));
+            Session session = platform.await(voter.coordination.openSession(Duration.ofMinutes(2)));
             platform.await(voter.coordination.locks().in(session).lock("stock").acquireAsync());
             platform.crash(platform.running);
 
