@@ -21,7 +21,6 @@ public final class ConsulCodec {
     private static final int OPEN = 1;
     private static final int END = 2;
     private static final int STEPS = 3;
-    private static final int TIDY = 4;
     private static final int MOST_RANGES = 8;
     private static final int MOST_NODE_BYTES = 1_024;
     private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
@@ -47,8 +46,6 @@ public final class ConsulCodec {
                 out.u1(STEPS).i4(steps.steps().size());
                 steps.steps().forEach(step -> write(step, out));
                 out.i8(steps.asOf());
-            } else if (request instanceof ConsulRequest.Tidy tidy) {
-                out.u1(TIDY).key(tidy.from());
             }
         });
     }
@@ -66,7 +63,6 @@ public final class ConsulCodec {
             case END -> new ConsulRequest.End(readId(in));
             case STEPS ->
                 new ConsulRequest.Steps(in.list(in.count(Limits.OPS, "operations"), ConsulCodec::readStep), in.i8());
-            case TIDY -> new ConsulRequest.Tidy(in.key());
             default -> throw StoreFormat.unknown("request of Consul's port", kind);
         };
         in.end();
@@ -113,7 +109,6 @@ public final class ConsulCodec {
         out.i4(result.failures().size());
         result.failures()
                 .forEach(each -> out.u1(each.step()).u1(each.cause().ordinal()).text(each.actual()));
-        out.key(result.next());
     }
 
     public static ConsulResult decode(byte[] answer) {
@@ -121,8 +116,7 @@ public final class ConsulCodec {
             in.i8();
             return new ConsulResult(
                     in.list(in.count(Limits.ENTRIES, "entries"), ConsulCodec::readEntry),
-                    in.list(in.count(Limits.OPS, "failures"), ConsulCodec::readFailure),
-                    in.key());
+                    in.list(in.count(Limits.OPS, "failures"), ConsulCodec::readFailure));
         });
     }
 

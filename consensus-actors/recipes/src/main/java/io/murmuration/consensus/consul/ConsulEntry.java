@@ -15,7 +15,7 @@ public record ConsulEntry(
 
     /** Joins an entry with the keys {@link Beside} it. */
     public static ConsulEntry of(Bytes key, KeyValue entry, @Nullable KeyValue flags, @Nullable KeyValue lock) {
-        KeyLock now = KeyLock.of(lock).at(entry);
+        KeyLock now = KeyLock.of(lock);
         return new ConsulEntry(
                 key,
                 entry.value(),

@@ -41,7 +41,4 @@ public sealed interface ConsulRequest {
             return steps.stream().anyMatch(step -> step.verb().writes());
         }
     }
-
-    /** Deletes some locks whose keys are gone, beginning with the key {@link Beside} one. */
-    record Tidy(Bytes from) implements ConsulRequest {}
 }

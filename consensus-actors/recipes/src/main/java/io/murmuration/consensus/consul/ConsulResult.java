@@ -1,6 +1,5 @@
 package io.murmuration.consensus.consul;
 
-import io.murmuration.consensus.api.Bytes;
 import java.util.List;
 
 /**
@@ -8,11 +7,10 @@ import java.util.List;
  *
  * @param entries that the steps have set or read; none if one has failed
  * @param failures if there are any, nothing has changed
- * @param next where tidying goes on; empty at its end
  */
-public record ConsulResult(List<ConsulEntry> entries, List<Failure> failures, Bytes next) {
+public record ConsulResult(List<ConsulEntry> entries, List<Failure> failures) {
 
-    static final ConsulResult DONE = new ConsulResult(List.of(), List.of(), Bytes.EMPTY);
+    static final ConsulResult DONE = new ConsulResult(List.of(), List.of());
 
     /** The ordinal is on the wire: only append. */
     public enum Cause {
@@ -36,6 +34,6 @@ public record ConsulResult(List<ConsulEntry> entries, List<Failure> failures, By
     public record Failure(int step, Cause cause, String actual) {}
 
     static ConsulResult failed(List<Failure> failures) {
-        return new ConsulResult(List.of(), failures, Bytes.EMPTY);
+        return new ConsulResult(List.of(), failures);
     }
 }

@@ -115,8 +115,6 @@ public final class ConsulStoreCommand implements StoreCommand {
             return new ConsulTxn(table, logNanos).run(steps);
         } else if (request instanceof ConsulRequest.Open open) {
             return table.open(open);
-        } else if (request instanceof ConsulRequest.Tidy tidy) {
-            return table.tidy(tidy.from());
         }
         table.end(((ConsulRequest.End) request).id(), logNanos, false);
         return ConsulResult.DONE;

@@ -10,7 +10,6 @@ import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.consul.ConsulResult.Cause;
 import io.murmuration.consensus.consul.ConsulResult.Failure;
 import io.murmuration.consensus.machine.KeyStore;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +27,7 @@ public final class ConsulTable {
 
     private static final long MILLI = 1_000_000;
 
-    /** Locks that one entry of the log opens or tidies at most. */
+    /** Locks that one entry of the log opens at most. */
     private static final int AT_ONCE = 1_000;
 
     private record Delay(long untilNanos, Bytes lock) {}
@@ -47,6 +46,9 @@ public final class ConsulTable {
 
     private final TreeSet<Delay> delays =
             new TreeSet<>(Comparator.comparingLong(Delay::untilNanos).thenComparing(Delay::lock));
+
+    /** How many keys have a lock that was ever granted. */
+    private int granted;
 
     /** Reads what the keys hold. */
     public ConsulTable(KeyStore keys) {
@@ -132,10 +134,8 @@ public final class ConsulTable {
 
     private void free(Bytes beside, boolean deletes, long closedUntil) {
         KeyLock lock = KeyLock.of(keys.get(beside));
-        KeyValue entry = ownerOf(beside, lock);
-        if (entry == null) {
-            store(beside, KeyLock.NONE);
-        } else if (deletes) {
+        KeyValue entry = ownerOf(beside);
+        if (deletes) {
             store(beside, KeyLock.NONE.freed(closedUntil));
             delete(entry.key());
         } else {
@@ -149,13 +149,11 @@ public final class ConsulTable {
         }
     }
 
-    /** Returns the key of a lock; null if that was deleted since. */
-    private @Nullable KeyValue ownerOf(Bytes beside, KeyLock lock) {
+    private KeyValue ownerOf(Bytes beside) {
         return keys.all(Beside.LOCK.owners(beside)).stream()
-                .filter(entry -> entry.createRevision() == lock.createRevision()
-                        && Beside.LOCK.of(entry.key()).equals(beside))
+                .filter(entry -> Beside.LOCK.of(entry.key()).equals(beside))
                 .findFirst()
-                .orElse(null);
+                .orElseThrow();
     }
 
     void put(Bytes key, Bytes value, long flags, long lease) {
@@ -184,6 +182,7 @@ public final class ConsulTable {
     }
 
     private void remember(Bytes beside, KeyLock lock) {
+        granted += lock.index() > 0 ? 1 : 0;
         if (lock.closedUntil() != 0) {
             delays.add(new Delay(lock.closedUntil(), beside));
         }
@@ -198,6 +197,7 @@ public final class ConsulTable {
     }
 
     private void forget(Bytes beside, KeyLock lock) {
+        granted -= lock.index() > 0 ? 1 : 0;
         delays.remove(new Delay(lock.closedUntil(), beside));
         Holdings holdings = holders.get(lock.holder());
         if (holdings != null
@@ -208,21 +208,20 @@ public final class ConsulTable {
         }
     }
 
-    /** Deletes locks whose keys were deleted in another way than by {@link ConsulTxn}. */
-    ConsulResult tidy(Bytes from) {
-        KeyRange all = Beside.LOCK.below(Bytes.EMPTY);
-        List<KeyValue> page = new ArrayList<>();
-        keys.scan(
-                new KeyRange(all.contains(from) ? from : all.from(), all.to()),
-                entry -> page.add(entry) && page.size() <= AT_ONCE);
-        Bytes next = page.size() > AT_ONCE ? page.remove(AT_ONCE).key() : Bytes.EMPTY;
-        for (KeyValue entry : page) {
-            KeyLock lock = KeyLock.of(entry);
-            if (lock.closedUntil() == 0 && ownerOf(entry.key(), lock) == null) {
-                store(entry.key(), KeyLock.NONE);
-            }
+    /**
+     * Lets the lock of a key go with it, and its flags. The store calls it for each key that it
+     * deletes, whichever command or port that comes from.
+     */
+    public void deleted(Bytes key) {
+        if (granted == 0 || ConsulTxn.isReserved(key)) {
+            return;
         }
-        return new ConsulResult(List.of(), List.of(), next);
+        Bytes beside = Beside.LOCK.of(key);
+        KeyLock lock = KeyLock.of(keys.get(beside));
+        if (lock.index() > 0) {
+            store(beside, KeyLock.NONE.freed(lock.closedUntil()));
+            keys.delete(Beside.FLAGS.of(key));
+        }
     }
 
     /** Returns the log time before which no lock is granted; 0 = there is none. */
@@ -245,8 +244,7 @@ public final class ConsulTable {
         for (int count = 0; count < AT_ONCE && dueNanos() <= logNanos; count++) {
             Bytes beside = delays.first().lock();
             KeyLock lock = KeyLock.of(keys.get(beside));
-            KeyLock left = lock.at(ownerOf(beside, lock));
-            store(beside, new KeyLock(left.createRevision(), left.index(), left.holder(), 0));
+            store(beside, new KeyLock(lock.index(), lock.holder(), 0));
         }
     }
 

@@ -62,7 +62,7 @@ final class ConsulTxn {
         }
         keys.reserve(0, drafts.values().stream().mapToLong(Draft::growth).sum());
         drafts.values().forEach(Draft::store);
-        return new ConsulResult(entries, List.of(), Bytes.EMPTY);
+        return new ConsulResult(entries, List.of());
     }
 
     private Draft draft(Bytes key) {
@@ -179,7 +179,7 @@ final class ConsulTxn {
             stored = keys.get(key);
             storedFlags = keys.get(Beside.FLAGS.of(key));
             storedLock = keys.get(Beside.LOCK.of(key));
-            KeyLock lock = KeyLock.of(storedLock).at(stored);
+            KeyLock lock = KeyLock.of(storedLock);
             exists = stored != null;
             value = stored == null ? Bytes.EMPTY : stored.value();
             flags = stored == null ? 0 : Beside.flagsOf(stored, storedFlags);
@@ -229,7 +229,7 @@ final class ConsulTxn {
         }
 
         private KeyLock lock() {
-            return new KeyLock(lockIndex == 0 ? 0 : createIndex(), lockIndex, holder, closedUntil);
+            return new KeyLock(lockIndex, holder, closedUntil);
         }
 
         long growth() {

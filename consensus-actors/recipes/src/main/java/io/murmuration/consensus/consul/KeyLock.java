@@ -11,36 +11,29 @@ import org.jspecify.annotations.Nullable;
  * The lock of a key. No write of the key changes it, whichever port it comes through. As in Consul,
  * it goes with the key, but its delay stays.
  *
- * @param createRevision of the key that it belongs to
  * @param index how often it was granted
  * @param holder a session; empty if it is free
  * @param closedUntil the log time at which its delay ends; 0 = it has none
  */
-record KeyLock(long createRevision, long index, String holder, long closedUntil) {
+record KeyLock(long index, String holder, long closedUntil) {
 
-    static final KeyLock NONE = new KeyLock(0, 0, "", 0);
-    static final int BYTES = 3 * Long.BYTES + 2 + SessionKeys.ID_BYTES;
+    static final KeyLock NONE = new KeyLock(0, "", 0);
+    static final int BYTES = 2 * Long.BYTES + 2 + SessionKeys.ID_BYTES;
 
     static KeyLock of(@Nullable KeyValue beside) {
         if (beside == null) {
             return NONE;
         }
         Input in = new Input(ByteBuffer.wrap(beside.value().toArray()));
-        return new KeyLock(in.i8(), in.i8(), in.text(), in.i8());
-    }
-
-    /** Returns what is left of it for the key as it is now; null = there is no such key. */
-    KeyLock at(@Nullable KeyValue entry) {
-        return entry != null && entry.createRevision() == createRevision ? this : new KeyLock(0, 0, "", closedUntil);
+        return new KeyLock(in.i8(), in.text(), in.i8());
     }
 
     KeyLock freed(long until) {
-        return new KeyLock(createRevision, index, "", until);
+        return new KeyLock(index, "", until);
     }
 
     Bytes encode() {
         return new Output(BYTES)
-                .i8(createRevision)
                 .i8(index)
                 .text(holder)
                 .i8(closedUntil)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class KeySpace implements History {
     private final TreeMap<Long, TreeSet<Bytes>> bound = new TreeMap<>();
     private final PageCounts pageCounts = new PageCounts();
     private final KeyUsage usage = new KeyUsage();
+    private Consumer<Bytes> afterDeletion = key -> {};
     private Bounds bounds;
     private Numbering numbering = Numbering.BY_REVISION;
     private long revision;
@@ -368,6 +370,12 @@ final class KeySpace implements History {
     /** Deletes an existing key. */
     void delete(Version head) {
         change(Version.deleted(head.key(), revision + 1), head);
+        afterDeletion.accept(head.key());
+    }
+
+    /** Sets what follows the deletion of a key. It may change reserved keys, at the same revision. */
+    void afterDeletion(Consumer<Bytes> listener) {
+        afterDeletion = listener;
     }
 
     private void change(KeyValue now, @Nullable Version head) {

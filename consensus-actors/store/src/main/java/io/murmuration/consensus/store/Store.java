@@ -428,6 +428,7 @@ public final class Store implements StateMachine, History {
         queues.restore();
         buckets = new BucketTable(recipeKeys());
         consul = new ConsulTable(recipeKeys());
+        keys.afterDeletion(consul::deleted);
         access = new AccessControl(this, new RightsTable(accountKeys(), accessVersion));
         znodes = new ZnodeTable(recipeKeys(), znodeListener);
         quiet = new Quiet(this);

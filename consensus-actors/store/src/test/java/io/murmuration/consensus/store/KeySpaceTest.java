@@ -79,7 +79,7 @@ class KeySpaceTest {
         assertThat(found(keys, KeyRange.ALL, KeySpace.NOW, false)).hasSize(10);
         assertThat(found(keys, KeyRange.ALL, KeySpace.NOW, true)).hasSize(10);
         Output children = new Output(128);
-        ChildSearch.write(keys, KeySpace.NOW, Bytes.of("/q"), true, children);
+        ChildSearch.write(keys, KeySpace.NOW, Bytes.of("/q"), Sight.ALL, children);
         assertThat(children.size()).isEqualTo(1 + 4 + 10 * (2 + 6 + 1));
     }
 

@@ -141,22 +141,21 @@ class StoreConsulTest {
     }
 
     @Test
-    void theLockOfAKeyThatWasDeletedInAnotherWayIsFreeAndIsTidiedUp() {
+    void aKeyTakesItsLockAlongWhateverDeletesIt() {
         String session = open(false);
-        for (int key = 0; key < 1_500; key++) {
-            acquire("a" + key, session);
-        }
+        long empty = store.storedBytes();
+        List.of("a1", "a2", "b").forEach(key -> acquire(key, session));
+        run(step(Verb.UNLOCK, "a2", session));
         apply(StoreCodec.encode(Txn.of(new Op.Delete(KeyRange.prefix(Bytes.of("a")), false))));
+        sessions.open(99, TTL, true);
+        apply(StoreCodec.encode(Txn.of(new Op.Put(Bytes.of("b"), Bytes.EMPTY, 99, false))));
+        store.sessionsEnded(at(), sessions.end(new long[] {99}));
+
+        assertThat(store.storedBytes()).isEqualTo(empty);
+        assertThat(relied()).isZero();
         String other = open(true);
         assertThat(acquire("a1", other)).isTrue();
-
-        assertThat(ask(new ConsulRequest.Tidy(
-                                ask(new ConsulRequest.Tidy(Bytes.EMPTY)).next()))
-                        .next()
-                        .isEmpty())
-                .isTrue();
         expire(session);
-        assertThat(store.keys().count(Beside.LOCK.below(Bytes.EMPTY))).isEqualTo(1);
         assertThat(entry("a1").session()).isEqualTo(other);
     }
 
@@ -170,6 +169,7 @@ class StoreConsulTest {
         assertThat(List.of(acquire("a", next), acquire("b", next))).containsExactly(false, true);
         pass(1);
         assertThat(acquire("a", next)).isTrue();
+        assertThat(entry("a").lockIndex()).isEqualTo(2);
     }
 
     @Test

@@ -96,7 +96,7 @@ public abstract class Exchange {
     /** Says whether more of the response can be written. */
     public abstract boolean isOpen();
 
-    /** @param bytes of the body; -1 if that is not known */
+    /** Sends the head of the answer, whose body has so many bytes; -1 if that is not known. */
     public abstract void head(int status, Map<String, String> headers, long bytes);
 
     /** The result is completed when the socket has taken the bytes. */

@@ -134,6 +134,11 @@ public final class Agent {
         return view.ofNode(node).stream().map(this::newest).toList();
     }
 
+    /** Returns the checks that were registered at this port, whatever the catalogue shows. */
+    public List<RunningCheck> checks() {
+        return instances.values().stream().flatMap(own -> own.checks.values().stream()).toList();
+    }
+
     /** Returns the instance of this node with this id. */
     public Optional<InstanceEntry> entry(String id) {
         LocalInstance own = instances.get(id);

@@ -10,7 +10,6 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.consul.Beside;
-import io.murmuration.consensus.consul.ConsulRequest;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
 import io.murmuration.consul.internal.catalog.CatalogView;
@@ -29,7 +28,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Deletes what nobody needs any more: the flags and locks of keys that were deleted or written in
+ * Deletes what nobody needs any more: the flags of keys that were deleted or written in
  * another way, and the registrations and maintenance of nodes that have been gone for three days.
  * Any number of nodes may do that at the same time. For the port's thread.
  */
@@ -56,8 +55,6 @@ public final class Sweep {
         Set<String> nodes = new TreeSet<>();
         // The flags first: a full store refuses the note that a node is absent.
         return flags(Beside.FLAGS.prefix())
-                .thenCompose(swept -> first(1, Beside.LOCK.prefix(), Beside.LOCK.prefix()))
-                .thenCompose(any -> any.isEmpty() ? PortThread.done() : locks(Bytes.EMPTY))
                 .thenCompose(swept -> names(ConsulKeys.REGISTRATIONS, Bytes.EMPTY, nodes))
                 .thenCompose(found -> names(ConsulKeys.RUNNING, Bytes.EMPTY, nodes))
                 .thenCompose(found -> names(ConsulKeys.MAINTENANCE, Bytes.EMPTY, nodes))
@@ -187,11 +184,6 @@ public final class Sweep {
                         ? PortThread.done()
                         : commit(Txn.onlyIf(
                                 Compare.unchangedSince(flags.key(), flags.modRevision()), delete(flags.key()))));
-    }
-
-    private CompletionStage<Void> locks(Bytes from) {
-        return thread.take(kv.askConsul(new ConsulRequest.Tidy(from)))
-                .thenCompose(result -> result.next().isEmpty() ? PortThread.done() : locks(result.next()));
     }
 
     private static Op delete(Bytes key) {

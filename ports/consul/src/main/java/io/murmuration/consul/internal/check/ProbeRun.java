@@ -80,7 +80,11 @@ public final class ProbeRun {
                 .handler(new ChannelInboundHandlerAdapter())
                 .connect(addresses.get(0), probe.port());
         var unused = outcome.thenRun(() -> {
-            var unusedClosing = connecting.channel().close();
+            // A reader that has the status closes the connection itself.
+            Reader reader = connecting.channel().pipeline().get(Reader.class);
+            if (reader == null || !reader.isDraining) {
+                var unusedClosing = connecting.channel().close();
+            }
         });
         connecting.addListener(done -> {
             if (done.isSuccess()) {
@@ -185,6 +189,7 @@ public final class ProbeRun {
 
         private final AnswerHead head = new AnswerHead();
         private int bytes;
+        private volatile boolean isDraining;
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -192,15 +197,14 @@ public final class ProbeRun {
             if (head.status() != 0) {
                 bytes += part.readableBytes();
             } else if (part.forEachByte(head::take) >= 0) {
-                var unused = context.executor()
-                        .schedule(
-                                () -> finish(head.problem()),
-                                Math.min(REST_MILLIS, probe.timeout().toMillis() / 10),
-                                TimeUnit.MILLISECONDS);
+                isDraining = true;
+                var unused = context.executor().schedule(() -> context.close(), REST_MILLIS, TimeUnit.MILLISECONDS);
+                finish(head.problem());
             }
             part.release();
             if (bytes > MOST_BYTES || !head.problem().isEmpty()) {
                 finish(head.problem());
+                var unused = context.close();
             }
         }
 

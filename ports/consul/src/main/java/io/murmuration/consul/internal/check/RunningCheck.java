@@ -31,6 +31,7 @@ public final class RunningCheck {
     private CheckOutcome outcome;
     private int successes;
     private int failures;
+    private boolean hasResult;
     private boolean isStopped;
     private boolean isRunning;
     private boolean wasSlow;
@@ -55,6 +56,7 @@ public final class RunningCheck {
     /** Starts it, with the result of the check that it replaces, or else with this health. */
     public void start(@Nullable RunningCheck before, Health first) {
         outcome = before == null ? new CheckOutcome(first, "") : before.outcome;
+        hasResult = before != null && before.hasResult;
         Probe probe = definition.probe();
         if (probe == null) {
             awaitReport(definition.interval(), false);
@@ -144,6 +146,7 @@ public final class RunningCheck {
     private void take(CheckOutcome next) {
         CheckOutcome before = outcome;
         outcome = next;
+        hasResult = true;
         planRemoval();
         if (!next.equals(before)) {
             owner.changed(this, next.health() != before.health());
@@ -176,6 +179,11 @@ public final class RunningCheck {
     /** Says whether it has neither recovered, nor been renewed or stopped since it said so. */
     public boolean hasFailedForGood() {
         return hasFailedForGood;
+    }
+
+    /** Says whether it is a probe that has no result yet, as after a restart of the node. */
+    public boolean isUndecided() {
+        return !hasResult && definition.probe() != null;
     }
 
     public CheckDefinition definition() {

@@ -23,7 +23,7 @@ final class Found {
     final Selection selection;
     final List<KeyValue> entries = new ArrayList<>();
 
-    /** The keys {@link Beside} the entries, and beside former ones. */
+    /** The keys {@link Beside} the entries. */
     final Map<Bytes, KeyValue> beside = new HashMap<>();
 
     /** Of the store; -1 before the first page. */

@@ -16,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Reads selections linearizably, a bounded number at a time. Requests that wait for the same read
@@ -125,14 +127,19 @@ final class Reads {
                     .thenApply(done -> found);
         }
 
+        /** Deleted keys leave their flags and delays for a while. Those take no room here. */
         private CompletionStage<Void> beside(Beside kind) {
             Bytes key = query.selection.key();
-            return pages(
-                    query.selection.isPrefix() ? kind.below(key) : KeyRange.single(kind.of(key)),
-                    entry -> found.beside.put(entry.key(), entry));
+            Set<Bytes> wanted = new HashSet<>();
+            return pages(query.selection.isPrefix() ? kind.below(key) : KeyRange.single(kind.of(key)), entry -> {
+                if (wanted.isEmpty()) {
+                    found.entries.forEach(each -> wanted.add(kind.of(each.key())));
+                }
+                return wanted.contains(entry.key()) && found.beside.put(entry.key(), entry) == null;
+            });
         }
 
-        private CompletionStage<Void> pages(KeyRange range, Consumer<KeyValue> take) {
+        private CompletionStage<Void> pages(KeyRange range, Predicate<KeyValue> take) {
             boolean isFirst = found.revision < 0;
             Op.Range search =
                     new Op.Range(range, isFirst ? 0 : found.revision, 0, query.detail == Detail.KEY, false, false);
@@ -142,8 +149,9 @@ final class Reads {
                         // The answers for flags and locks may come on different threads.
                         synchronized (this) {
                             for (KeyValue entry : page.entries()) {
-                                bytes += entry.key().size() + entry.value().size() + ENTRY_BYTES;
-                                take.accept(entry);
+                                if (take.test(entry)) {
+                                    bytes += entry.key().size() + entry.value().size() + ENTRY_BYTES;
+                                }
                             }
                         }
                         if (bytes > mostBytes) {

@@ -81,7 +81,9 @@ final class Transactions {
                     return CompletableFuture.completedStage(failed(Json.array().add(error(steps.size(), wrong))));
                 }
                 steps.add(read(step));
+                step.refuseUnread("Value");
             }
+            fields.refuseUnread();
         }
         return datacenters
                 .siteOf(request)

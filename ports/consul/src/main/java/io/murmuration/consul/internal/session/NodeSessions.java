@@ -32,6 +32,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.Set;
+import java.util.HashSet;
+import io.murmuration.consul.internal.check.RunningCheck;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +68,9 @@ public final class NodeSessions {
 
     /** The checks of services, by session. */
     private final Map<String, List<String>> checks = new HashMap<>();
+
+    /** The same sessions, by check. */
+    private final Map<String, Set<String>> sessions = new HashMap<>();
 
     /** Why each session has to end, until the store has ended it. */
     private final Map<String, String> failed = new LinkedHashMap<>();
@@ -173,7 +179,7 @@ public final class NodeSessions {
                     throw new Refusal(500, "Missing node registration");
                 }
                 List<String> wanted = session.serviceChecks();
-                String why = wanted.isEmpty() ? "" : whyFailed(wanted, healthAt(node));
+                String why = wanted.isEmpty() ? "" : whyFailed(wanted, healthAt(node, Health.CRITICAL));
                 if (!why.isEmpty()) {
                     throw new Refusal(500, why);
                 }
@@ -189,19 +195,23 @@ public final class NodeSessions {
     }
 
     /**
-     * This node knows its own instances better than the catalogue, which loses them in an outage.
+     * This node knows its own checks better than the catalogue, which loses them in a pause or a
+     * stop.
+     *
+     * @param undecided the health of those that have not run yet
      */
-    private Map<String, Health> healthAt(String node) {
-        List<InstanceEntry> entries = new ArrayList<>(view.ofNode(node));
-        if (node.equals(agent.node())) {
-            entries.removeIf(InstanceEntry::isFromPort);
-            entries.addAll(agent.entries());
-        }
+    private Map<String, Health> healthAt(String node, Health undecided) {
+        boolean isOwn = node.equals(agent.node());
         Map<String, Health> health = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        for (InstanceEntry entry : entries) {
-            for (CheckResult check : entry.checks()) {
-                health.put(check.id(), check.health());
+        for (InstanceEntry entry : view.ofNode(node)) {
+            if (!isOwn || !entry.isFromPort()) {
+                entry.checks().forEach(check -> health.put(check.id(), check.health()));
             }
+        }
+        for (RunningCheck check : isOwn ? agent.checks() : List.<RunningCheck>of()) {
+            CheckResult result = check.result();
+            boolean waits = check.isUndecided() && result.health() == Health.CRITICAL;
+            health.put(result.id(), waits ? undecided : result.health());
         }
         return health;
     }
@@ -226,14 +236,16 @@ public final class NodeSessions {
         for (Bytes key : keys) {
             KeyValue entry = copy == null ? null : copy.get(key);
             if (entry == null || entry.value().isEmpty()) {
-                checks.remove(SessionKeys.idOf(key));
+                forget(SessionKeys.idOf(key));
                 failed.remove(SessionKeys.idOf(key));
             } else {
                 List<String> ids = new ArrayList<>();
                 for (JsonNode id : Json.read(entry.value().toArray())) {
                     ids.add(id.asText());
                 }
-                checks.put(SessionKeys.idOf(key), ids);
+                String session = SessionKeys.idOf(key);
+                checks.put(session, ids);
+                ids.forEach(id -> sessions.computeIfAbsent(id, first -> new HashSet<>()).add(session));
                 isAnyNew = true;
             }
         }
@@ -242,13 +254,23 @@ public final class NodeSessions {
         }
     }
 
+    private void forget(String session) {
+        for (String check : checks.getOrDefault(session, List.of())) {
+            sessions.computeIfPresent(check, (same, all) -> all.remove(session) && all.isEmpty() ? null : all);
+        }
+        checks.remove(session);
+    }
+
     /** Ends the sessions that have a check that is critical or gone. */
     public void look() {
         if (restored.isDone() && !isClosed && !checks.isEmpty()) {
-            Map<String, Health> health = healthAt(agent.node());
-            checks.entrySet().removeIf(session -> {
-                String why = whyFailed(session.getValue(), health);
-                return !why.isEmpty() && failed.put(session.getKey(), why) == null;
+            Map<String, Health> health = healthAt(agent.node(), Health.PASSING);
+            sessions.entrySet().removeIf(check -> {
+                String why = whyFailed(List.of(check.getKey()), health);
+                if (!why.isEmpty()) {
+                    check.getValue().forEach(session -> failed.putIfAbsent(session, why));
+                }
+                return !why.isEmpty();
             });
         }
         endFailed();

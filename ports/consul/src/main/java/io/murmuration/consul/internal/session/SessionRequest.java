@@ -64,7 +64,7 @@ record SessionRequest(
                 "a session has at most " + MOST_CHECKS + " checks");
 
         ObjectNode json = Json.object()
-                .put("Name", fields.text("Name"))
+                .put("Name", fields.text("Name", 1_024))
                 .put("Node", "")
                 .put("LockDelay", delay.toNanos())
                 .put("Behavior", behavior)

@@ -177,6 +177,8 @@ class InstancesTest {
 
     @Test
     void aQueryWithTheIndexOfAnotherNodeWaitsOnlyIfItHasTheSameAnswer() {
+        // The first port of a node takes a revision for its lease, and a later one takes none.
+        new TestPort(cluster, cluster.node(3)).get("catalog/nodes");
         one.register(WEB);
         List<String> paths = List.of("health/service/web", "catalog/services", "catalog/nodes", "health/state/any");
         List<Long> before = paths.stream()
@@ -433,10 +435,10 @@ class InstancesTest {
 
         sweep.accept(0);
         sweep.accept(71);
-        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(6);
+        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(7);
         sweep.accept(72);
 
-        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(2);
+        assertThat(keys(Bytes.of("/_consul/"))).isEqualTo(3);
         assertThat(cluster.await(services.list("web")))
                 .extracting(ServiceInstance::node)
                 .containsExactly(cluster.node(2).name());

@@ -11,7 +11,7 @@ import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consul.internal.agent.Sweep;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.catalog.CatalogView;
-import io.murmuration.consul.internal.catalog.ConsulKeys;
+import io.murmuration.consensus.consul.Beside;
 import io.murmuration.services.Services;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
@@ -118,7 +118,7 @@ class KvRoutesTest {
                         () -> 0)
                 .run());
 
-        assertThat(cluster.await(kv.find(Op.Range.of(KeyRange.prefix(ConsulKeys.FLAGS)), ReadMode.LINEARIZABLE))
+        assertThat(cluster.await(kv.find(Op.Range.of(KeyRange.prefix(Beside.FLAGS.prefix())), ReadMode.LINEARIZABLE))
                         .entries())
                 .extracting(entry -> entry.key().utf8())
                 .containsExactly("/_consul/flags/kept");

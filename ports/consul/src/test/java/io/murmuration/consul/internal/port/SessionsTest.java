@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consul.internal.port.TestPort.Reply;
@@ -109,6 +113,36 @@ class SessionsTest {
     }
 
     @Test
+    void aCheckThatHasNotRunSinceARestartEndsNoSessionUntilItFails() {
+        one.register("{'Name':'web','Check':{'TCP':'127.0.0.1:80','Interval':'5s','Timeout':'20s'}}");
+        cluster.await("the check passes", () -> !one.passing("web").isEmpty());
+        String session = create(one, "{'Checks':['service:web']}");
+        cluster.faults().crash(first);
+        cluster.faults().restart(first);
+        one = new TestPort(cluster, first);
+        one.found = null;
+        pass(12);
+        assertThat(one.probed).isNotEmpty();
+        assertThat(lives(session)).isTrue();
+
+        pass(30);
+        assertThat(lives(session)).isFalse();
+    }
+
+    @Test
+    void aCheckThatLeavesTheCatalogueWithItsNodeEndsNoSession() {
+        one.register(WEB);
+        String session = create(one, "{'Checks':['service:web']}");
+        Kv kv = Coordination.get(first.system()).kv();
+        KeyRange instances = KeyRange.prefix(Bytes.of("/_services/"));
+        cluster.await(kv.find(Op.Range.of(instances), ReadMode.LINEARIZABLE))
+                .entries()
+                .forEach(entry -> cluster.await(kv.commitRecipe(Txn.of(new Op.Delete(KeyRange.single(entry.key()), false)))));
+        pass(5);
+        assertThat(lives(session)).isTrue();
+    }
+
+    @Test
     void aNodeThatWasCutOffLosesItsOwnSessionsOnlyAndTakesNewOnes() {
         String own = create(one, "");
         String other = create(two, "");
@@ -186,13 +220,15 @@ class SessionsTest {
                 "{'KV':{'Verb':'set','Key':'/_consul/locks/a'}}",
                 "{'KV':{'Verb':'set','Key':'b','Value':'*'}}",
                 "{'KV':{'Verb':'set','Key':'b','Flags':-1}}",
+                "{'KV':{'Verb':'set','Key':'b','Val':'eA=='}}",
+                "{'Verb':'check-not-exists','Key':'b'}",
                 "{'Node':{'Verb':'get'}}",
                 String.join(",", Collections.nCopies(128, set)));
 
         assertThat(seconds)
                 .extracting(second ->
                         two.call("PUT", "txn", "[" + set + "," + second + "]").status())
-                .containsExactly(409, 409, 400, 400, 501, 413);
+                .containsExactly(409, 409, 400, 400, 400, 400, 501, 413);
         assertThat(two.get("kv/a").status()).isEqualTo(404);
     }
 }
