@@ -33,10 +33,6 @@ record KeyLock(long index, String holder, long closedUntil) {
     }
 
     Bytes encode() {
-        return new Output(BYTES)
-                .i8(index)
-                .text(holder)
-                .i8(closedUntil)
-                .toValue();
+        return new Output(BYTES).i8(index).text(holder).i8(closedUntil).toValue();
     }
 }

@@ -373,7 +373,9 @@ final class KeySpace implements History {
         afterDeletion.accept(head.key());
     }
 
-    /** Sets what follows the deletion of a key. It may change reserved keys, at the same revision. */
+    /**
+     * Sets what follows the deletion of a key. It may change reserved keys, at the same revision.
+     */
     void afterDeletion(Consumer<Bytes> listener) {
         afterDeletion = listener;
     }

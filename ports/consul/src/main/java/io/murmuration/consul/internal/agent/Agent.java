@@ -136,7 +136,9 @@ public final class Agent {
 
     /** Returns the checks that were registered at this port, whatever the catalogue shows. */
     public List<RunningCheck> checks() {
-        return instances.values().stream().flatMap(own -> own.checks.values().stream()).toList();
+        return instances.values().stream()
+                .flatMap(own -> own.checks.values().stream())
+                .toList();
     }
 
     /** Returns the instance of this node with this id. */

@@ -63,8 +63,8 @@ public record Redirect(int status, String location) {
         }
         boolean keepsSecrets = isWithin(next.host(), first.host());
         boolean keepsHost = !WITH_HOST.matcher(location).lookingAt();
-        boolean keepsReferer = Objects.requireNonNull(first.http()).headers().keySet().stream()
-                .anyMatch("Referer"::equalsIgnoreCase);
+        boolean keepsReferer =
+                Objects.requireNonNull(first.http()).headers().keySet().stream().anyMatch("Referer"::equalsIgnoreCase);
         headers.keySet().removeIf(name -> {
             String small = name.toLowerCase(Locale.ROOT);
             return (!keepsSecrets && SECRET.contains(small))

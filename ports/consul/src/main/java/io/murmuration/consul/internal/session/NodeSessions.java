@@ -23,18 +23,18 @@ import io.murmuration.consul.internal.catalog.CatalogView;
 import io.murmuration.consul.internal.catalog.CheckResult;
 import io.murmuration.consul.internal.catalog.InstanceEntry;
 import io.murmuration.consul.internal.catalog.RangeCopy;
+import io.murmuration.consul.internal.check.RunningCheck;
 import io.murmuration.services.api.Health;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Set;
-import java.util.HashSet;
-import io.murmuration.consul.internal.check.RunningCheck;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -245,7 +245,8 @@ public final class NodeSessions {
                 }
                 String session = SessionKeys.idOf(key);
                 checks.put(session, ids);
-                ids.forEach(id -> sessions.computeIfAbsent(id, first -> new HashSet<>()).add(session));
+                ids.forEach(id ->
+                        sessions.computeIfAbsent(id, first -> new HashSet<>()).add(session));
                 isAnyNew = true;
             }
         }

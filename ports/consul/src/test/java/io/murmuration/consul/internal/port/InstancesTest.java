@@ -241,8 +241,7 @@ class InstancesTest {
                 "10.1.0.4", "again",
                 "10.1.0.5", "ftp://near/"));
         for (int i = 1; i <= 5; i++) {
-            one.register(
-                    "{'Name':'web','ID':'w" + i + "','Check':{'HTTP':'http://10.1.0." + i + "','Interval':'1h'}}");
+            one.register("{'Name':'web','ID':'w" + i + "','Check':{'HTTP':'http://10.1.0." + i + "','Interval':'1h'}}");
         }
         pass(2);
 

@@ -7,8 +7,8 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
-import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consul.internal.port.TestPort.Reply;
 import io.murmuration.testkit.cluster.Cluster;
@@ -137,7 +137,8 @@ class SessionsTest {
         KeyRange instances = KeyRange.prefix(Bytes.of("/_services/"));
         cluster.await(kv.find(Op.Range.of(instances), ReadMode.LINEARIZABLE))
                 .entries()
-                .forEach(entry -> cluster.await(kv.commitRecipe(Txn.of(new Op.Delete(KeyRange.single(entry.key()), false)))));
+                .forEach(entry ->
+                        cluster.await(kv.commitRecipe(Txn.of(new Op.Delete(KeyRange.single(entry.key()), false)))));
         pass(5);
         assertThat(lives(session)).isTrue();
     }
