@@ -8,6 +8,7 @@ import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.BackupNames.Entry;
 import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -88,8 +89,8 @@ public final class TransientBackups {
 
     /**
      * Returns the backup with the highest revision, after reading and checking all of it. One that
-     * is newer than the record's counts only if the record's cluster has written it, or a later one
-     * of milestone 4.
+     * is newer than the record's counts only if the record's cluster has written it, one whose
+     * replica that continues, or a later one of milestone 4.
      *
      * @param record null if there is none
      * @return empty if there is no backup
@@ -121,7 +122,7 @@ public final class TransientBackups {
         return Optional.empty();
     }
 
-    /** Returns null for a backup of a former cluster, or one that was never read back. */
+    /** Returns null for a backup that a later cluster outdates, or one that was never read back. */
     private Backup.@Nullable Summary ofCluster(String name, ClusterRecord record) throws IOException {
         Backup.Summary summary;
         try {
@@ -132,7 +133,10 @@ public final class TransientBackups {
         }
         long cluster = summary.head().clusterId();
         if (cluster != record.cluster() && record.isOver(cluster)) {
-            return null;
+            // The replica may have had more than the backup whose name its claim has kept.
+            Saved recorded = record.backup();
+            boolean isOutdated = recorded != null && ClusterIdLineage.continues(recorded.cluster(), cluster);
+            return ClusterIdLineage.continues(record.cluster(), cluster) && !isOutdated ? summary : null;
         }
         // The first record of a cluster of milestone 4 names no backup, and no former cluster.
         boolean isOrigin = record.backup() == null && clusters().follows(record.cluster(), cluster);

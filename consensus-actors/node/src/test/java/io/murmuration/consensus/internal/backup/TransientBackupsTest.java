@@ -13,6 +13,7 @@ import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -235,6 +236,20 @@ class TransientBackupsTest {
         assertThat(shop(9).best(record(5, recorded, 5)).orElseThrow())
                 .extracting(Best::name, Best::isFinal)
                 .containsExactly(name(older), false);
+    }
+
+    @Test
+    void aBackupOfAFormerClusterCountsUntilTheOneThatContinuesItsReplicaHasItsOwn() throws IOException {
+        long successor = ClusterIdLineage.successorOf(6, 1);
+        Path recorded = save(shop(9), backup(5, 1));
+        Path ofSix = save(shop(9), backup(6, 2));
+
+        assertThat(shop(9).best(record(successor, recorded, 5)).orElseThrow())
+                .extracting(Best::name, Best::isFinal)
+                .containsExactly(name(ofSix), false);
+        assertThat(shop(9).best(record(successor, recorded, successor)).map(Best::name))
+                .contains(name(recorded));
+        assertThat(shop(9).best(record(1L << 32, recorded, 5)).map(Best::name)).contains(name(recorded));
     }
 
     @Test
