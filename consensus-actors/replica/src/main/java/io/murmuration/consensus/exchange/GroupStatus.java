@@ -132,7 +132,9 @@ public record GroupStatus(
      *     reports it
      * @param active whether the leader has heard from it recently
      * @param state of replication to it: probe, replicate, snapshot, or failing for a snapshot
-     *     after several that did not arrive; empty if unknown
+     *     after several that did not arrive. A replica that does not lead reports {@code incoming}
+     *     or {@code outgoing} for a voter in only one half of a joint configuration, and else
+     *     nothing
      */
     public record ReplicaStatus(ReplicaAddress address, String role, long matchIndex, boolean active, String state) {
 

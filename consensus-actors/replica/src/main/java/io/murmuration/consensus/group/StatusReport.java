@@ -99,12 +99,21 @@ final class StatusReport {
         String role = id == raft.leader() ? "leader" : configuration.isVoter(id) ? "voter" : "learner";
         Progress progress = raft.tracker().get(id);
         if (!context.leads() || progress == null) {
-            return new ReplicaStatus(address, role, -1, id == raft.id() || id == raft.leader(), "");
+            boolean active = id == raft.id() || id == raft.leader();
+            return new ReplicaStatus(address, role, -1, active, half(configuration, id));
         }
         boolean self = id == raft.id();
         String state = progress.state().name().toLowerCase(Locale.ROOT);
         boolean failing = state.equals("snapshot") && snapshots.keepsFailing(id);
         return new ReplicaStatus(
                 address, role, progress.match(), self || progress.isHeard(), self ? "" : failing ? "failing" : state);
+    }
+
+    private static String half(Configuration configuration, long id) {
+        boolean stays = configuration.voters().contains(id);
+        if (!configuration.isJoint() || stays == configuration.outgoing().contains(id)) {
+            return "";
+        }
+        return stays ? "incoming" : "outgoing";
     }
 }

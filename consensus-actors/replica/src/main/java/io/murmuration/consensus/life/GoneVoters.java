@@ -154,7 +154,12 @@ public final class GoneVoters {
                         !fateOf(voter).equals(SILENT) || missed.getOrDefault(voter.replica(), 0) == SURVEYS_MISSED)
                 .sorted(Comparator.comparing(ReplicaAddress::node))
                 .toList();
-        boolean lost = !survey.hasLeader() && voters.size() - missing.size() <= voters.size() / 2;
+        boolean lost = !survey.hasLeader()
+                && (voters.size() - missing.size() <= voters.size() / 2
+                        || survey.bestInformed()
+                                .filter(status -> status.appliedIndex() == knownAtIndex)
+                                .filter(status -> !Survey.isMajority(status, voter -> !missing.contains(voter)))
+                                .isPresent());
         gone = lost ? missing : List.of();
     }
 

@@ -6,6 +6,8 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What the replicas of one cluster have answered when they were asked for their status.
@@ -59,10 +61,25 @@ public record Survey(List<Answer> answers) {
 
     /** Returns whether a majority answers a leader, or has answered here and can elect one. */
     public boolean hasMajority() {
-        List<ReplicaAddress> voters = bestInformed().map(Survey::votersOf).orElse(List.of());
-        long answering =
-                voters.stream().filter(voter -> hasAnswered(voter.replica())).count();
-        return hasLeader() || answering > voters.size() / 2;
+        Predicate<GroupStatus> elects = status -> isMajority(status, voter -> hasAnswered(voter.replica()));
+        // Only a voter stands for election, by what it knows. A learner may know more.
+        Optional<GroupStatus> candidate = answers.stream()
+                .map(Answer::status)
+                .filter(status -> votersOf(status).stream().anyMatch(voter -> voter.replica() == status.replica()))
+                .max(Comparator.comparingLong(GroupStatus::appliedIndex));
+        return hasLeader()
+                || (bestInformed().filter(elects).isPresent() && candidate.stream().allMatch(elects));
+    }
+
+    /** Returns whether such voters are a majority, in both halves of a joint configuration. */
+    public static boolean isMajority(GroupStatus status, Predicate<ReplicaAddress> counts) {
+        return Stream.of("incoming", "outgoing").allMatch(other -> {
+            List<ReplicaAddress> half = status.replicas().stream()
+                    .filter(each -> !each.role().equals("learner") && !each.state().equals(other))
+                    .map(ReplicaStatus::address)
+                    .toList();
+            return half.stream().filter(counts).count() > half.size() / 2;
+        });
     }
 
     /** Returns the ids of the replicas that have a log, the most advanced first. */

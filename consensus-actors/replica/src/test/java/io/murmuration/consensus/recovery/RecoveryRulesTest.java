@@ -75,6 +75,37 @@ class RecoveryRulesTest {
         assertThat(survey().hasMajority()).isFalse();
     }
 
+    /** Replica 3 leaves the voters. */
+    private static Answer joint(long replica) {
+        GroupStatus status = answer(replica, 2, 5, true).status();
+        List<ReplicaStatus> replicas = status.replicas().stream()
+                .map(each -> each.address().replica() == 3
+                        ? new ReplicaStatus(each.address(), each.role(), -1, false, "outgoing")
+                        : each)
+                .toList();
+        return new Answer("h:" + replica, status.with(replicas, status.level()));
+    }
+
+    @Test
+    void aJointConfigurationNeedsAMajorityOfBothHalves() {
+        Survey withoutSecond = survey(joint(1), joint(3));
+        GoneVoters voters = new GoneVoters(FIRST);
+
+        voters.surveyed(List.of("h:1", "h:2", "h:3"), List.of("h:2"), withoutSecond);
+
+        assertThat(survey(joint(1), joint(2)).hasMajority()).isTrue();
+        assertThat(withoutSecond.hasMajority()).isFalse();
+        assertThat(voters.text(Help.NONE)).contains("lost its majority", "(n2 does not run)");
+    }
+
+    @Test
+    void aLearnerThatHasHeardOfTheEndOfAChangeElectsNobody() {
+        Answer learner = answer(4, 2, 5, true);
+
+        assertThat(survey(learner, joint(1), joint(3)).bestInformed()).contains(learner.status());
+        assertThat(survey(learner, joint(1), joint(3)).hasMajority()).isFalse();
+    }
+
     @Test
     void votersThatAreOnlySilentAreGoneAfterFiveSurveys() {
         GoneVoters voters = new GoneVoters(FIRST);
