@@ -5,6 +5,7 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,9 @@ public final class HandoverCore {
 
         /** Returns whether it has accepted to found a cluster that has not started here yet. */
         boolean isFounding();
+
+        /** Returns whether it has a replica on its disk that waits for the arbiter. */
+        boolean isStarting();
 
         /** Advertises how far the node has come. */
         void leaves(Stage stage);
@@ -109,6 +113,7 @@ public final class HandoverCore {
     private @Nullable Outcome outcome;
     private long untilNanos;
     private boolean awaited;
+    private boolean hasToldOfStart;
     private int groups;
 
     /**
@@ -156,6 +161,13 @@ public final class HandoverCore {
                 && store != null
                 && (goal.isTransient() || store.own().get().mayBeRelieved(goal.voters()))) {
             new Wait(replicas, store, true, now).look();
+        } else if (replicas == null && node.isStarting() && now - untilNanos < 0) {
+            // It may be a voter, or have the only copy of the last writes.
+            if (!hasToldOfStart && now - (untilNanos - patienceNanos) >= TOLD_AFTER_NANOS) {
+                hasToldOfStart = true;
+                node.waits(GroupSettings.STORE, "the replica of this node starts when the arbiter has answered");
+            }
+            node.after(PAUSE, this::leaveStore);
         } else if (replicas == null || !goal.isTransient() || replicas.hasLostStore()) {
             end(Outcome.STAYS);
         } else if (node.isFounding() && now - untilNanos < 0) {

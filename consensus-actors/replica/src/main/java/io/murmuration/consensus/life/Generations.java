@@ -79,6 +79,16 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         return !isUnfit && (core.holdsFiles() || GenerationNote.isRestored(files.note()));
     }
 
+    /** Returns whether the files have a replica that runs next, unless the record forbids it. */
+    boolean isStarting() {
+        GenerationNote note = core.note();
+        return switch (core.phase()) {
+            case STARTING, SERVING -> files.cluster() != 0;
+            case BUILDING, CLAIMING -> note != null && note.kind() == GenerationNote.Kind.UNCLAIMED;
+            case FOUNDING, RESTORED, CLOSING, STOPPED -> false;
+        };
+    }
+
     /** Returns whether this process has built the cluster that the node enters now. */
     boolean takeBuilt() {
         boolean was = built != null;

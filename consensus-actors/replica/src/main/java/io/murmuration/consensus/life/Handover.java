@@ -72,6 +72,11 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public boolean isStarting() {
+        return life.isStarting();
+    }
+
+    @Override
     public void leaves(Stage stage) {
         life.reach(stage);
     }

@@ -529,6 +529,11 @@ public final class NodeLife {
         return failure.isEmpty() && presented != null && presented.state() == NodeAdvertisement.State.ACCEPTED;
     }
 
+    /** Returns whether a replica on its disk waits for the arbiter, or is about to start. */
+    boolean isStarting() {
+        return failure.isEmpty() && generations != null && generations.isStarting();
+    }
+
     boolean isChangingFiles() {
         return !whenStopped.isEmpty() || process.isRecovering();
     }

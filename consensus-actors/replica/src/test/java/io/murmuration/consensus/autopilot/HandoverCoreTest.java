@@ -148,6 +148,11 @@ class HandoverCoreTest {
         }
 
         @Override
+        public boolean isStarting() {
+            return false;
+        }
+
+        @Override
         public void releaseStore() {
             throw new AssertionError("the store was not handed over");
         }
