@@ -76,6 +76,9 @@ final class Judge {
         /** Whether it has answered without a lease while its leader could not reach the record. */
         boolean wasUnguarded;
 
+        /** Whether a lasting voter has stopped during a fault, and counts on its return. */
+        boolean awaitsVoter;
+
         Cluster(Acceptance founding) {
             this.founding = founding;
         }
@@ -163,17 +166,38 @@ final class Judge {
 
     /** Returns whether a majority of the voters is in such pods, before and after a change. */
     private boolean hasMajority(Cluster cluster, Predicate<Pod> counts) {
-        for (ReplicaSet voters : List.of(cluster.voters, cluster.configuration.voters())) {
-            int there = 0;
-            for (int i = 0; i < voters.size(); i++) {
-                Pod pod = podOf(cluster, voters.at(i));
-                there += pod != null && counts.test(pod) ? 1 : 0;
-            }
-            if (there <= voters.size() / 2) {
-                return false;
+        return isMajority(cluster, cluster.voters, counts)
+                && isMajority(cluster, cluster.configuration.voters(), counts);
+    }
+
+    private boolean isMajority(Cluster cluster, ReplicaSet voters, Predicate<Pod> counts) {
+        int there = 0;
+        for (int i = 0; i < voters.size(); i++) {
+            Pod pod = podOf(cluster, voters.at(i));
+            there += pod != null && counts.test(pod) ? 1 : 0;
+        }
+        return there > voters.size() / 2;
+    }
+
+    /**
+     * Returns whether a voter in such a pod has a majority there by the configuration that it has
+     * applied. One that has not heard of the end of a change still needs the former voters.
+     */
+    private boolean knowsMajority(Cluster cluster, Predicate<Pod> counts) {
+        ReplicaSet voters = cluster.configuration.voters();
+        for (int i = 0; i < voters.size(); i++) {
+            Pod pod = podOf(cluster, voters.at(i));
+            if (pod != null && counts.test(pod)) {
+                Replica replica = pod.node == null ? null : pod.node.replica;
+                if (replica == null
+                        || (replica.configuration.isVoter(replica.id())
+                                && (!replica.configuration.isJoint()
+                                        || isMajority(cluster, replica.configuration.outgoing(), counts)))) {
+                    return true;
+                }
             }
         }
-        return true;
+        return false;
     }
 
     /** Returns the pod of a replica; null if that has given the log up. */
@@ -211,6 +235,9 @@ final class Judge {
     /** Returns whether a cluster has not ended, and enough of its voters have their disks. */
     boolean lives(long id) {
         Cluster cluster = cluster(id);
+        if (cluster.awaitsVoter && !knowsMajority(cluster, Pod::exists)) {
+            return false;
+        }
         return !cluster.ended && (hasMajority(cluster, Pod::exists) || hasSurvivor(cluster, Pod::exists));
     }
 
@@ -424,16 +451,20 @@ final class Judge {
     private void sample(Pod pod) {
         Predicate<Pod> reached = other ->
                 other.node != null && !other.node.isPaused() && world.troubles.connects(pod.place, other.place);
-        if (pod.known != 0
+        Cluster cluster = clusters.get(pod.known);
+        if (cluster != null
                 && !(world.plan().hasArbiter()
                         ? isAble(pod.known)
                                 && reached.test(pod)
-                                && (hasMajority(cluster(pod.known), reached)
-                                        || hasSurvivor(cluster(pod.known), pod::equals))
-                        : hasMajority(cluster(pod.known), reached))) {
+                                && (canElect(cluster, reached) || hasSurvivor(cluster, pod::equals))
+                        : canElect(cluster, reached))) {
             cutOff.merge(pod.name, SAMPLE_NANOS, Long::sum);
         }
         world.after(SAMPLE_NANOS, () -> sampleAgain(pod));
+    }
+
+    private boolean canElect(Cluster cluster, Predicate<Pod> counts) {
+        return hasMajority(cluster, counts) && knowsMajority(cluster, counts);
     }
 
     private void sampleAgain(Pod pod) {
@@ -459,6 +490,7 @@ final class Judge {
         boolean excused = world.plan().isTransient()
                 ? cutOff.getOrDefault(pod.name, 0L) >= CUT_OFF_NANOS
                 : world.troubles.wereSince(world.nowNanos() - AFTERMATH_NANOS);
+        cluster.awaitsVoter |= !world.plan().isTransient();
         Invariant.HANDED_OVER.require(excused, () -> pod + " ends as one of " + names(cluster, cluster.voters));
     }
 

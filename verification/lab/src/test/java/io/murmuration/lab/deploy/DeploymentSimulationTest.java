@@ -36,6 +36,34 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void aBackupThatTheRecordDoesNotNameOutlastsAClaimFromAReplica() {
+        assertHolds(4219, 10512, 19014, 22471, 26026);
+    }
+
+    @Test
+    void aClusterThatLosesOneHalfOfAJointConfigurationIsRecovered() {
+        assertHolds(20544, 42972);
+    }
+
+    @Test
+    void aVoterThatIsToldToStopWhileItAsksTheArbiterHandsOver() {
+        assertHolds(9547, 11364, 26044, 28956, 29243, 29249, 36271, 40264, 45103);
+    }
+
+    @Test
+    void votersThatHaveNotHeardOfTheEndOfAChangeAreNoMajority() {
+        assertHolds(9582, 35750);
+    }
+
+    private static void assertHolds(long... seeds) {
+        for (long seed : seeds) {
+            SeedRun run = SIMULATOR.run(seed);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void theLeaderOf500InstancesSendsNoMoreThanThatOfFive() {
         int writes = 100;
         Deployment small = new Deployment(DeployPlan.quiet(5), Timeline.NONE);
