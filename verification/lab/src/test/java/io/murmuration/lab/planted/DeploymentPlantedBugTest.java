@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("planted-bugs")
 class DeploymentPlantedBugTest {
 
-    private static final long SEEDS = 4_000;
+    private static final long SEEDS = 8_000;
 
     private final Sources sources = Sources.ofThisProject();
     private final KnownSeeds known = KnownSeeds.of(sources);
