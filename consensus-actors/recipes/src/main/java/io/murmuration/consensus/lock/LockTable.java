@@ -197,7 +197,7 @@ public final class LockTable {
 
     /** A hold limit cannot change: the owner relies on the first one, and others may too. */
     private LockEntry withOptions(LockEntry mine, Acquire request) {
-        if (request.holdNanos() != 0 && request.holdNanos() != mine.holdNanos()) {
+        if (request.holdNanos() != mine.holdNanos()) {
             throw new CoordinationException(
                     Outcome.NOT_DONE,
                     Reason.HELD_OTHERWISE,

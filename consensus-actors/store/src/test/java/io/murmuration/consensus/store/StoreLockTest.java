@@ -370,6 +370,7 @@ class StoreLockTest {
         Acquire permit = Acquire.permits("pool", 1, 3, 1, Queues.ME);
         queues.ask(permit.heldFor(10));
         assertRefused(() -> queues.ask(permit.heldFor(20)), Reason.HELD_OTHERWISE, "another hold limit");
+        assertRefused(() -> queues.ask(permit), Reason.HELD_OTHERWISE, "another hold limit");
         assertThat(queues.ask(permit.heldFor(10)).count()).isEqualTo(2);
     }
 
