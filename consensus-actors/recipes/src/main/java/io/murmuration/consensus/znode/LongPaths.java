@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,8 @@ final class LongPaths {
     /** They make 32 characters. A key has room for two aliases. */
     private static final int HASH_BYTES = 24;
 
+    private static final String SOME_ALIAS = MARK + "x".repeat(HASH_BYTES / 3 * 4);
+
     private LongPaths() {}
 
     /** A path with the mark is invalid, and must not find the znode whose alias it spells. */
@@ -28,7 +31,17 @@ final class LongPaths {
 
     /** Returns the path itself, if it fits. */
     static String shorten(String path) {
-        return needsAlias(path) ? anchorOf(path) + "/" + aliasOf(path) : path;
+        return shorten(path, LongPaths::aliasOf);
+    }
+
+    /** @param aliases does what {@link #aliasOf} does, and may remember its results */
+    static String shorten(String path, UnaryOperator<String> aliases) {
+        return needsAlias(path) ? anchorOf(path) + "/" + aliases.apply(path) : path;
+    }
+
+    /** Returns a text of the size that {@link #shorten} gives, without the work of a hash. */
+    static String asLongAsShortened(String path) {
+        return shorten(path, any -> SOME_ALIAS);
     }
 
     /** Returns the nearest ancestor that fits a key; empty for the root. */

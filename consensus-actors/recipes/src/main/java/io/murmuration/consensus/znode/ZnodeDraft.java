@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,16 @@ final class ZnodeDraft {
     private final Map<String, Versions> znodes = new LinkedHashMap<>();
     private final List<Event> events = new ArrayList<>();
 
+    /** Hashes each long path once: one of a megabyte takes some ten milliseconds. */
+    private final UnaryOperator<String> aliases;
+
     ZnodeDraft(KeyStore keys, long zxid) {
+        this(keys, zxid, LongPaths::aliasOf);
+    }
+
+    ZnodeDraft(KeyStore keys, long zxid, UnaryOperator<String> aliasOf) {
+        Map<String, String> known = new LinkedHashMap<>();
+        aliases = path -> known.computeIfAbsent(path, aliasOf);
         this.keys = keys;
         this.zxid = zxid;
     }
@@ -55,7 +65,7 @@ final class ZnodeDraft {
 
     private Versions versions(String path) {
         return znodes.computeIfAbsent(path, first -> {
-            KeyValue entry = keys.get(ZnodeKeys.node(path));
+            KeyValue entry = keys.get(ZnodeKeys.node(path, aliases));
             return new Versions(entry == null ? null : Znode.of(entry));
         });
     }
@@ -129,7 +139,7 @@ final class ZnodeDraft {
             return 0;
         }
         long ofPath = ZnodePaths.isLong(path) ? Growth.OVERHEAD_BYTES + path.length() : 0;
-        long ofKeys = 2 * (Growth.OVERHEAD_BYTES + LongPaths.shorten(path).length());
+        long ofKeys = 2 * (Growth.OVERHEAD_BYTES + LongPaths.asLongAsShortened(path).length());
         return ofPath + ofKeys + znode.acl().sizeBytes() + znode.dataLength();
     }
 
@@ -163,18 +173,18 @@ final class ZnodeDraft {
     private void commit(String path, Versions versions) {
         Znode now = versions.now;
         if (now == null && ZnodePaths.isLong(path)) {
-            keys.delete(ZnodeKeys.path(path));
+            keys.delete(ZnodeKeys.path(path, aliases));
         } else if (versions.stored == null && ZnodePaths.isLong(path)) {
-            keys.put(ZnodeKeys.path(path), Bytes.of(path), 0);
+            keys.put(ZnodeKeys.path(path, aliases), Bytes.of(path), 0);
         }
         if (now == null) {
-            keys.delete(ZnodeKeys.node(path));
-            keys.delete(ZnodeKeys.data(path));
+            keys.delete(ZnodeKeys.node(path, aliases));
+            keys.delete(ZnodeKeys.data(path, aliases));
             return;
         }
-        keys.put(ZnodeKeys.node(path), now.encode(), now.owner());
+        keys.put(ZnodeKeys.node(path, aliases), now.encode(), now.owner());
         if (versions.data != null) {
-            keys.put(ZnodeKeys.data(path), versions.data, now.owner());
+            keys.put(ZnodeKeys.data(path, aliases), versions.data, now.owner());
         }
     }
 }

@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.machine.KeyStore;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,11 @@ public final class ZnodeKeys {
     }
 
     static Bytes data(String path) {
-        return Bytes.of(DATA + LongPaths.shorten(path));
+        return data(path, LongPaths::aliasOf);
+    }
+
+    static Bytes data(String path, UnaryOperator<String> aliases) {
+        return Bytes.of(DATA + LongPaths.shorten(path, aliases));
     }
 
     static String pathOfData(Bytes key, KeyStore keys) {
@@ -76,8 +81,8 @@ public final class ZnodeKeys {
     }
 
     /** Returns the key whose value is a long path. It is bound to no session. */
-    static Bytes path(String path) {
-        return Bytes.of(PATHS + LongPaths.aliasOf(path));
+    static Bytes path(String path, UnaryOperator<String> aliases) {
+        return Bytes.of(PATHS + aliases.apply(path));
     }
 
     /** Undoes {@link LongPaths#shorten}. Returns null for a long path whose znode has gone. */
@@ -96,10 +101,14 @@ public final class ZnodeKeys {
     }
 
     static Bytes node(String path) {
+        return node(path, LongPaths::aliasOf);
+    }
+
+    static Bytes node(String path, UnaryOperator<String> aliases) {
         int slash = path.lastIndexOf('/');
         if (LongPaths.needsAlias(path)) {
-            String parent = LongPaths.shorten(path.substring(0, Math.max(0, slash)));
-            return Bytes.of(NODES + parent + "//" + LongPaths.aliasOf(path));
+            String parent = LongPaths.shorten(path.substring(0, Math.max(0, slash)), aliases);
+            return Bytes.of(NODES + parent + "//" + aliases.apply(path));
         }
         return Bytes.of(
                 slash < 0 || path.equals(ZnodePaths.ROOT)
