@@ -23,6 +23,7 @@ final class NamedSettings {
     private static final String TAGS = "membership.tags";
     private static final String METADATA = "metadata";
     private static final String CHECKS = "checks";
+    private static final Set<String> CHECK_KINDS = Set.of("http", "https", "tcp", "script", "alias");
     private static final Set<String> LISTS = Set.of("addresses", "services", "prefixes", "tags");
 
     enum Kind {
@@ -37,7 +38,20 @@ final class NamedSettings {
      * @param path of the setting
      * @param below the elements of the property after that, such as an index
      */
-    record Found(List<String> path, Kind kind, List<String> below) {}
+    record Found(List<String> path, Kind kind, List<String> below) {
+
+        /**
+         * Says whether the property hides what other sources have for this setting. A source that
+         * names a check has the whole list. One that only changes, say, an interval amends it.
+         */
+        boolean replacesWhole() {
+            return kind == Kind.LIST || below.isEmpty() || (below.size() == 2 && CHECK_KINDS.contains(below.get(1)));
+        }
+
+        boolean isPrefixes() {
+            return path.get(1).equals("sites") && path.get(path.size() - 1).equals("prefixes");
+        }
+    }
 
     /** The keys after a name, by the block that has the names; none if the name has the value. */
     private final Map<String, List<String>> blocks = new TreeMap<>();

@@ -75,7 +75,7 @@ final class SpringSettings {
     /** An element of a name: what stands in brackets, or between dots. */
     private static final Pattern ELEMENT = Pattern.compile("\\[([^]]*)]|[^.\\[]+");
 
-    private static final Pattern DECIMAL = Pattern.compile("\\d+\\.\\d+");
+    private static final Pattern DECIMAL = Pattern.compile("\\d+(\\.\\d+)?(?![\\w.:])");
 
     private static final String PROFILE = "membership.profiles.lan.";
 
@@ -255,8 +255,6 @@ final class SpringSettings {
         Object value = plain(key, property);
         if (usual.valueType() == ConfigValueType.LIST) {
             return ConfigValueFactory.fromIterable(split(value));
-        } else if (usual.valueType() == ConfigValueType.NUMBER && value instanceof Double number) {
-            return ConfigValueFactory.fromAnyRef(asWritten(number, property.getOrigin()));
         }
         return ConfigValueFactory.fromAnyRef(isDuration(usual) ? duration(value) : value);
     }
@@ -268,8 +266,11 @@ final class SpringSettings {
                 .toList();
     }
 
-    /** YAML reads {@code 10.000} as ten. Only the file shows that ten thousand may be meant. */
-    private static Object asWritten(Double number, @Nullable Origin origin) {
+    /**
+     * YAML reads {@code 10.000} as ten, the version {@code 1.10} as 1.1, and {@code 010} as eight.
+     * Only the file shows what is meant.
+     */
+    private static Object asWritten(Number number, @Nullable Origin origin) {
         Origin inner = origin instanceof OriginProvider wrapper ? wrapper.getOrigin() : origin;
         if (!(inner instanceof TextResourceOrigin place)) {
             return number;
@@ -286,7 +287,7 @@ final class SpringSettings {
                     .findFirst()
                     .orElse("");
             Matcher written = DECIMAL.matcher(line).region(Math.min(at.getColumn(), line.length()), line.length());
-            return written.lookingAt() && number.equals(Double.valueOf(written.group())) ? written.group() : number;
+            return written.lookingAt() && !written.group().equals(number.toString()) ? written.group() : number;
         } catch (IOException gone) {
             return number;
         }
@@ -318,8 +319,10 @@ final class SpringSettings {
         origins.put(key, from);
         if (value instanceof CharSequence text) {
             return checked(() -> resolved(key, text.toString()));
+        } else if (value instanceof Number number) {
+            return asWritten(number, property.getOrigin());
         }
-        return value instanceof Number || value instanceof Boolean
+        return value instanceof Boolean
                 ? value
                 : value instanceof Duration duration ? duration.toNanos() + " ns" : String.valueOf(value);
     }
@@ -368,7 +371,7 @@ final class SpringSettings {
                     all.putIfAbsent(ConfigUtil.joinPath(path), plain(String.join(".", path), each.property()));
                 }
             } else if (owners.getOrDefault(found.path(), each.source()).equals(each.source())) {
-                if (found.kind() == NamedSettings.Kind.LIST || found.below().isEmpty()) {
+                if (found.replacesWhole()) {
                     owners.put(found.path(), each.source());
                 }
                 putNamed(all, found, each);
@@ -384,9 +387,9 @@ final class SpringSettings {
         Object value = plain(String.join(".", path), written.property());
         boolean isWhole = found.below().isEmpty();
         if (!(isWhole && found.kind() == NamedSettings.Kind.BLOCK && written.isEmpty())) {
-            all.putIfAbsent(
-                    ConfigUtil.joinPath(path),
-                    isWhole && found.kind() == NamedSettings.Kind.LIST ? split(value) : value);
+            // A link splits one text of prefixes itself, and refuses other separators than commas.
+            boolean isSplit = isWhole && found.kind() == NamedSettings.Kind.LIST && !found.isPrefixes();
+            all.putIfAbsent(ConfigUtil.joinPath(path), isSplit ? split(value) : value);
         }
     }
 

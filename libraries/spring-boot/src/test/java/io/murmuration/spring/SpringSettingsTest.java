@@ -11,6 +11,7 @@ import io.murmuration.management.ManagementSettings;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.services.ServicesSettings;
+import io.murmuration.services.api.Check;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -403,5 +404,38 @@ class SpringSettingsTest {
         Config read = read("murmuration.consensus: { storage: memory, raft.snapshot-entries: 100.000 }", Map.of());
 
         assertThatThrownBy(() -> CoordinationSettings.from(read)).hasMessageContaining("dot between thousands");
+    }
+
+    @Test
+    void numbersOfYamlBelowANameAreTakenAsTheyAreWritten() {
+        Config read = read("""
+                murmuration:
+                  membership.tags: { version: 1.10, rack: 010 }
+                  services.instances.web: { port: 10.000, tags: [1.10] }
+                """, Map.of());
+
+        assertThat(read.getString("murmuration.membership.tags.version")).isEqualTo("1.10");
+        assertThat(read.getString("murmuration.membership.tags.rack")).isEqualTo("010");
+        assertThat(read.getStringList("murmuration.services.instances.web.tags")).containsExactly("1.10");
+        assertThatThrownBy(() -> ServicesSettings.from(read)).hasMessageContaining("dot between thousands");
+    }
+
+    @Test
+    void aSourceThatNamesChecksReplacesThoseOfOthersAndOneWithAnIntervalAmendsThem() {
+        List<String> files = List.of(
+                "murmuration.services.instances.web: { port: 80, checks: [{ http: /ready }] }",
+                "murmuration.services.instances.web.checks: [{ http: /health, down: 9 }, { http: /dev }]");
+        Map<String, Object> variable = Map.of("MURMURATION_SERVICES_INSTANCES_WEB_CHECKS_0_EVERY", "7s");
+        Config read = ConfigFactory.load(settings(files, variable).read());
+
+        assertThat(ServicesSettings.from(read).instances().get(0).checks())
+                .containsExactly(Check.http("/ready").every(Duration.ofSeconds(7)));
+    }
+
+    @Test
+    void oneTextOfPrefixesReachesTheLinkAsOneText() {
+        Config read = read("murmuration.sites.west.prefixes: p/ q/", Map.of());
+
+        assertThat(read.getString("murmuration.sites.west.prefixes")).isEqualTo("p/ q/");
     }
 }
