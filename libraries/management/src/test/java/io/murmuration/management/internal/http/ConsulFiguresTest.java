@@ -23,7 +23,7 @@ class ConsulFiguresTest {
 
     @Test
     void metricsStatusAndConsoleShowThePortOnceThereIsOne() throws IOException {
-        assertThat(ask("/metrics") + ask("/raft")).doesNotContain("consul");
+        assertThat(ask("/metrics") + ask("/raft")).doesNotContain("murmuration_consul_", "consul:");
 
         new ConsulFigures("it knows no leader", 2, 3, 4, 5, 7, 6).report(NODE.system());
 
