@@ -112,6 +112,9 @@ public final class CatalogCopy implements CatalogView, RangeFollower.Copy {
         if (!follower.isClosed()) {
             instances = read;
             capitals = names;
+            if (site.isEmpty()) {
+                noteMissed();
+            }
             if (!isRead && site.isEmpty()) {
                 unknown.find(read.values().stream(), this::tell);
             }

@@ -1,5 +1,9 @@
 package io.murmuration.services.internal;
 
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipListener;
 import io.murmuration.membership.member.Member;
@@ -8,13 +12,13 @@ import io.murmuration.membership.member.MembershipView;
 import io.murmuration.security.internal.BoundedMap;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.Rotation;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 
 /**
  * The newest view of the members, and who wants to know when a member comes or goes. Thread-safe.
@@ -30,9 +34,9 @@ public final class Members implements MembershipListener {
     private final Restarts restarts;
     private volatile MembershipView view;
 
-    private Members(MembershipView view, LongSupplier clock) {
+    private Members(MembershipView view, Restarts restarts) {
         this.view = view;
-        restarts = new Restarts(clock);
+        this.restarts = restarts;
     }
 
     /**
@@ -41,12 +45,26 @@ public final class Members implements MembershipListener {
      * @param needsJoin whether the node warns if it does not join
      */
     public static Members of(Membership membership, boolean needsJoin) {
-        return of(membership, needsJoin, System::nanoTime);
+        return follow(membership, needsJoin, new Restarts(System::nanoTime, Runnable::run));
     }
 
-    /** Does the same with the clock of the node. */
-    public static Members of(Membership membership, boolean needsJoin, LongSupplier clock) {
-        Members members = new Members(membership.view(), clock);
+    /** Does the same for readers of the catalogue in this store, who ask for {@link #awaited}. */
+    public static Members of(Membership membership, boolean needsJoin, Kv kv) {
+        return follow(membership, needsJoin, new Restarts(kv.timing()::nowNanos, then -> whenAnswered(kv, then)));
+    }
+
+    private static void whenAnswered(Kv kv, Runnable then) {
+        kv.find(Op.Range.of(Bytes.EMPTY), ReadMode.LINEARIZABLE).whenComplete((read, failure) -> {
+            if (failure == null) {
+                then.run();
+            } else {
+                kv.timing().again(Duration.ofSeconds(1), () -> whenAnswered(kv, then));
+            }
+        });
+    }
+
+    private static Members follow(Membership membership, boolean needsJoin, Restarts restarts) {
+        Members members = new Members(membership.view(), restarts);
         if (needsJoin) {
             membership.listen(members, Runnable::run);
         } else {

@@ -298,7 +298,8 @@ public final class CatalogView implements AutoCloseable {
         try {
             InstanceCodec.Stored stored = InstanceCodec.stored(key, entry.value());
             ServiceInstance instance = stored.instance();
-            if (unknown != null && !unknown.isAlive(instance)) {
+            if (unknown != null && members != null && !unknown.isAlive(instance)) {
+                members.missed(instance);
                 return null;
             }
             String reason = reasonOf(Maintenance.key(instance.service(), instance.id()));

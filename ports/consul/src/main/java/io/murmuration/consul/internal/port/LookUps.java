@@ -156,7 +156,12 @@ public final class LookUps {
             return until(
                             PATIENCE,
                             () -> !lacksAwaited(request) || request.gone().isDone())
-                    .thenCompose(over -> routes.apply(request.until(CompletableFuture.completedFuture(null))));
+                    .thenCompose(over -> {
+                        if (lacksAwaited(request)) {
+                            throw new Refusal(500, "No cluster leader: a node that has restarted cannot register yet");
+                        }
+                        return routes.apply(request.until(CompletableFuture.completedFuture(null)));
+                    });
         });
     }
 
