@@ -7,11 +7,13 @@ import akka.annotation.InternalApi;
 import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.internal.client.PagedRead;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.services.Services;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteState;
 import io.murmuration.services.internal.OwnLinks;
+import io.murmuration.services.internal.SiteCopies;
 import io.murmuration.sites.internal.LinkSettings;
 import io.murmuration.sites.internal.Links;
 import io.murmuration.sites.internal.Unlinking;
@@ -35,6 +37,8 @@ public final class Sites implements Extension {
             Links.start(system, LinkSettings.from(settings));
         }
         Unlinking.start(system);
+        OwnLinks own = OwnLinks.of(system);
+        ServingNode.get(system).checkReadsWith((kv, range, mode) -> SiteCopies.requireCopied(kv, range, mode, own));
     }
 
     /**

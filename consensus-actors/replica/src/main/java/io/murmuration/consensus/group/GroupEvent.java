@@ -27,8 +27,10 @@ public sealed interface GroupEvent {
     /**
      * A working majority has been ahead of this replica for ten seconds, or that has ended. A new
      * replica reports nothing before it has caught up once.
+     *
+     * @param missesWrites stays true when no majority works any more, until it has caught up
      */
-    record Lag(boolean isBehind) implements GroupEvent {}
+    record Lag(boolean isBehind, boolean missesWrites) implements GroupEvent {}
 
     /** Reported by a leader: the state has reached most of the size at which it refuses data. */
     record StateFills(long takenBytes, long limitBytes) implements GroupEvent {}

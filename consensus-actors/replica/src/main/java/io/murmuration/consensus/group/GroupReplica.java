@@ -118,6 +118,8 @@ public final class GroupReplica {
     /** What the last {@link GroupEvent.Lag} has said. */
     private boolean isBehind;
 
+    private boolean missesWrites;
+
     /** Asks the leader for a snapshot in the next turn. */
     private @Nullable HeartbeatReply stuck;
 
@@ -451,13 +453,15 @@ public final class GroupReplica {
             watches.moveAway("this replica has fallen behind the majority");
         }
         // Other replicas answer all calls of a node whose own is new, or has a full disk.
-        publishLag(lag.lags() && !diskFull && (!isNew || lag.hasKeptUp()));
+        boolean counts = !diskFull && (!isNew || lag.hasKeptUp());
+        publishLag(counts && lag.lags(), counts && lag.isBehind());
     }
 
-    private void publishLag(boolean now) {
-        if (now != isBehind) {
-            isBehind = now;
-            effects.publish(new GroupEvent.Lag(now));
+    private void publishLag(boolean lags, boolean misses) {
+        if (lags != isBehind || misses != missesWrites) {
+            isBehind = lags;
+            missesWrites = misses;
+            effects.publish(new GroupEvent.Lag(lags, misses));
         }
     }
 
@@ -710,7 +714,7 @@ public final class GroupReplica {
 
     private void stop(StopReason reason) {
         stopped = true;
-        publishLag(false);
+        publishLag(false, false);
         if (outgrown != null) {
             publishTooSmall(outgrown);
         }

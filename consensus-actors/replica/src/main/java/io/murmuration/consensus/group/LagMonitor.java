@@ -73,6 +73,11 @@ final class LagMonitor {
         return lags;
     }
 
+    /** Returns whether it has lagged and not caught up, even if no majority works any more. */
+    boolean isBehind() {
+        return isBehind;
+    }
+
     /** Returns whether the replica has ever had all that it knew to be committed. */
     boolean hasKeptUp() {
         return hasKeptUp;

@@ -1,9 +1,11 @@
 package io.murmuration.services.catalog;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Set;
@@ -36,6 +38,35 @@ public record SiteScope(Set<String> services, Set<String> prefixes) {
             return (named, copied) -> name.isEmpty()
                     ? !named.services.stream().allMatch(copied::hasService)
                     : named.hasService(name) && !copied.hasService(name);
+        }
+
+        /** Returns the copies in a range of this store's keys that lie below {@code root}. */
+        static Wanted copies(Bytes root, KeyRange range) {
+            Bytes start = range.isSingle() ? range.from() : commonPrefix(range);
+            if (!start.startsWith(root) && !root.startsWith(start)) {
+                return (named, copied) -> false;
+            }
+            String key = start.startsWith(root) ? start.utf8().substring(root.size()) : "";
+            if (key.startsWith(InstanceCodec.ROOT)) {
+                String[] parts = key.substring(InstanceCodec.ROOT.length()).split("/", 2);
+                return service(parts.length == 2 ? parts[0] : "");
+            }
+            Wanted keys = keys(Bytes.of(key), !range.isSingle());
+            boolean hasServices = !range.isSingle() && InstanceCodec.ROOT.startsWith(key);
+            return (named, copied) ->
+                    keys.isLacking(named, copied) || (hasServices && service("").isLacking(named, copied));
+        }
+
+        /** Returns the longest prefix that all keys of a range have. */
+        private static Bytes commonPrefix(KeyRange range) {
+            byte[] from = range.from().toArray();
+            Bytes to = range.to();
+            if (to == null) {
+                return Bytes.EMPTY;
+            }
+            int same = Math.max(0, Arrays.mismatch(from, to.toArray()));
+            Bytes longer = Bytes.wrap(Arrays.copyOf(from, Math.min(from.length, same + 1)));
+            return to.equals(KeyRange.prefix(longer).to()) ? longer : Bytes.wrap(Arrays.copyOf(from, same));
         }
 
         /** Returns one key, or all that begin with it. */

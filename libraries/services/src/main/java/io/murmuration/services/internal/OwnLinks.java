@@ -5,6 +5,7 @@ import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import io.murmuration.services.catalog.SiteScope;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -36,5 +37,9 @@ public final class OwnLinks implements Extension {
     /** Returns what the link to a site names; nothing if this node has none. */
     public SiteScope scopeOf(String site) {
         return scopes.getOrDefault(site, SiteScope.NOTHING);
+    }
+
+    Set<String> sites() {
+        return scopes.keySet();
     }
 }

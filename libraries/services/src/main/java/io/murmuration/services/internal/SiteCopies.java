@@ -2,7 +2,9 @@ package io.murmuration.services.internal;
 
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -30,6 +33,8 @@ public final class SiteCopies implements RangeFollower.Copy {
 
     /** @param callOff ends the timer for the moment at which the copy is too old */
     private record Linked(SiteState state, CatalogCopy instances, Runnable callOff) {}
+
+    private static final Bytes COPIES = Bytes.of(SiteKeys.COPIES);
 
     private final Kv kv;
     private final OwnLinks links;
@@ -74,13 +79,35 @@ public final class SiteCopies implements RangeFollower.Copy {
                     .map(SiteState::decode)
                     .orElseThrow(() -> CoordinationException.refused(
                             Reason.UNAVAILABLE, "no site '" + site + "' is linked: see murmuration.sites"));
-            if (state.lacks(wanted, own.scopeOf(site))) {
-                throw CoordinationException.refused(
-                        Reason.UNAVAILABLE,
-                        (state.complete() ? "that part of site '" : "site '") + site + "' has not been copied yet"
-                                + (state.problem().isEmpty() ? "" : ": " + state.problem()));
-            }
+            require(state, wanted, own);
         });
+    }
+
+    /** Does the same for a read of this store's keys that begins among the copies. */
+    public static CompletionStage<Void> requireCopied(Kv kv, KeyRange range, ReadMode mode, OwnLinks own) {
+        if (!range.from().startsWith(COPIES) || range.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return kv.find(Op.Range.of(SiteState.ALL), mode).thenAccept(read -> {
+            Map<String, SiteState> states = new TreeMap<>();
+            own.sites().forEach(site -> states.put(site, SiteState.begun(site, "", 0, Duration.ZERO)));
+            read.entries().stream().map(SiteState::decode).forEach(state -> states.put(state.site(), state));
+            states.forEach((site, state) -> {
+                Bytes root = SiteKeys.copies(site);
+                if (range.from().startsWith(root) || range.contains(root)) {
+                    require(state, SiteScope.Wanted.copies(root, range), own);
+                }
+            });
+        });
+    }
+
+    private static void require(SiteState state, SiteScope.Wanted wanted, OwnLinks own) {
+        if (state.lacks(wanted, own.scopeOf(state.site()))) {
+            throw CoordinationException.refused(
+                    Reason.UNAVAILABLE,
+                    (state.complete() ? "that part of site '" : "site '") + state.site() + "' has not been copied yet"
+                            + (state.problem().isEmpty() ? "" : ": " + state.problem()));
+        }
     }
 
     void start() {

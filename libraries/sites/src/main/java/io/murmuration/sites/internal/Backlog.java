@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * What a copy still lacks. It is written in rounds: a round has all that was known at its start,
@@ -46,6 +47,9 @@ final class Backlog {
     private final Deque<Op> growing = new ArrayDeque<>();
 
     private final Deque<Op> freeing = new ArrayDeque<>();
+
+    /** The keys whose changes wait for a later round. */
+    private Set<Bytes> held = Set.of();
 
     /** How many operations of the last batch were of the first part. */
     private int grown;
@@ -111,9 +115,14 @@ final class Backlog {
         puts.remove(key, value);
     }
 
+    /** Sets the keys of the site whose changes no round takes for now. */
+    void hold(Set<Bytes> originals) {
+        held = originals.stream().map(prefix::concat).collect(Collectors.toSet());
+    }
+
     /** Returns whether there are changes for another round. */
     boolean hasNews() {
-        return !puts.isEmpty() || !deletes.isEmpty();
+        return !held.containsAll(puts.keySet()) || !held.containsAll(deletes);
     }
 
     /**
@@ -122,12 +131,17 @@ final class Backlog {
      * before it, and goes after it.
      */
     void beginRound() {
-        puts.descendingMap()
-                .forEach((key, value) -> (shrinking.contains(key) ? freeing : growing).add(Op.put(key, value)));
-        deletes.forEach(key -> freeing.add(new Op.Delete(KeyRange.single(key), false)));
-        puts.clear();
-        deletes.clear();
-        shrinking.clear();
+        puts.descendingMap().forEach((key, value) -> {
+            if (!held.contains(key)) {
+                (shrinking.contains(key) ? freeing : growing).add(Op.put(key, value));
+            }
+        });
+        deletes.stream()
+                .filter(key -> !held.contains(key))
+                .forEach(key -> freeing.add(new Op.Delete(KeyRange.single(key), false)));
+        puts.keySet().retainAll(held);
+        deletes.retainAll(held);
+        shrinking.retainAll(held);
     }
 
     /** Takes the next operations of the round. They leave room for one more in a transaction. */

@@ -15,19 +15,22 @@ import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteScope;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The settings of one link. {@code reference.conf} explains each value.
  *
+ * @param services the elements of that setting
  * @param ranges the keys that are copied, which do not overlap, with services as they are spelled
  */
 public record LinkSettings(
@@ -35,10 +38,19 @@ public record LinkSettings(
         List<String> addresses,
         boolean fixedAddresses,
         String keys,
+        List<Names> services,
         List<KeyRange> ranges,
         SiteScope scope,
         Duration maxAge,
         long maxBytes) {
+
+    /**
+     * The services that one element of the settings may mean. A name may have blanks and commas,
+     * which also separate names in one text. Where both may be meant, both are copied.
+     *
+     * @param readings one or two lists of names
+     */
+    public record Names(List<List<String>> readings) {}
 
     /** The configuration path of the settings. */
     public static final String ROOT = "murmuration.sites";
@@ -49,6 +61,7 @@ public record LinkSettings(
     private static final Logger LOG = LoggerFactory.getLogger(LinkSettings.class);
     private static final int MOST_SITES = 32;
     private static final int MOST_RANGES = 1_000;
+    private static final Pattern SEPARATORS = Pattern.compile("[,;\\s]+");
 
     private static final String DEFAULTS = """
             addresses = [], fixed-addresses = off, keys = "", services = [], prefixes = []
@@ -102,9 +115,26 @@ public record LinkSettings(
         if (maxBytes < 1_024) {
             throw read.bad("max-size", "1 KiB or more");
         }
-        SiteScope scope = new SiteScope(Set.copyOf(read.textsOrOne("services")), Set.copyOf(read.texts("prefixes")));
+        List<Names> services = services(root, read);
+        List<String> names = services.stream()
+                .flatMap(each -> each.readings().stream())
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+        List<String> prefixes = prefixes(root, read);
+        if (services.size() + prefixes.size() > MOST_RANGES || (services.isEmpty() && prefixes.isEmpty())) {
+            throw new IllegalArgumentException(root + " must name 1 to " + MOST_RANGES + " services and prefixes");
+        }
         return new LinkSettings(
-                site, addresses, read.onOff("fixed-addresses"), keys, ranges(root, read), scope, maxAge, maxBytes);
+                site,
+                addresses,
+                read.onOff("fixed-addresses"),
+                keys,
+                services,
+                ranges(names, prefixes),
+                new SiteScope(Set.copyOf(names), Set.copyOf(prefixes)),
+                maxAge,
+                maxBytes);
     }
 
     private static <T> T explained(String key, Supplier<T> check) {
@@ -115,27 +145,30 @@ public record LinkSettings(
         }
     }
 
-    private static List<KeyRange> ranges(String root, SettingsReader read) {
-        SortedSet<Bytes> services = new TreeSet<>();
-        for (String service : services(root, read)) {
-            explained(root + ".services", () -> ServiceDefinition.checkedName(service));
-            services.add(InstanceCodec.prefix(service.equals("*") ? "" : service));
-        }
-        SortedSet<Bytes> prefixes = new TreeSet<>();
-        for (String prefix : read.texts("prefixes")) {
+    private static List<String> prefixes(String root, SettingsReader read) {
+        List<String> prefixes = read.texts("prefixes").stream().distinct().toList();
+        for (String prefix : prefixes) {
             if (prefix.endsWith("*")) {
                 throw read.bad("prefixes", "without * at the end: a prefix is no pattern, and [\"\"] means all keys");
+            } else if (INTERNAL.stream().anyMatch(Bytes.of(prefix)::startsWith)) {
+                throw read.bad("prefixes", "without /_ and murmuration/, as the toolkit's own keys are never copied");
+            } else if (read.isText("prefixes") && SEPARATORS.matcher(prefix).find()) {
+                throw read.bad("prefixes", "a list, or one text with commas and no blanks or semicolons in a prefix");
+            } else if (prefix.matches("(?s).*/[,;\\s].*")) {
+                LOG.warn(
+                        "this is copied as one prefix: key={}.prefixes value={}"
+                                + " advice=if several are meant, write a list with one in each element",
+                        root,
+                        ShownText.one(prefix));
             }
-            prefixes.add(Bytes.of(prefix));
         }
-        if (prefixes.stream().anyMatch(prefix -> INTERNAL.stream().anyMatch(prefix::startsWith))) {
-            throw read.bad("prefixes", "without /_ and murmuration/, as the toolkit's own keys are never copied");
-        }
-        if (services.size() + prefixes.size() > MOST_RANGES || (services.isEmpty() && prefixes.isEmpty())) {
-            throw new IllegalArgumentException(root + " must name 1 to " + MOST_RANGES + " services and prefixes");
-        }
-        List<KeyRange> ranges = widest(services);
-        for (KeyRange range : widest(prefixes)) {
+        return prefixes;
+    }
+
+    /** Returns the keys of these services and prefixes, in ranges that do not overlap. */
+    static List<KeyRange> ranges(Collection<String> services, Collection<String> prefixes) {
+        List<KeyRange> ranges = widest(services.stream().map(name -> InstanceCodec.prefix(name.equals("*") ? "" : name)));
+        for (KeyRange range : widest(prefixes.stream().map(Bytes::of))) {
             KeyRange rest = range;
             for (Bytes internal : INTERNAL) {
                 if (rest.contains(internal)) {
@@ -149,31 +182,29 @@ public record LinkSettings(
         return List.copyOf(ranges);
     }
 
-    /**
-     * Returns the names of the services. A name may have blanks and commas, which also separate
-     * names in one text. Where both may be meant, both are copied.
-     */
-    private static SortedSet<String> services(String root, SettingsReader read) {
-        SortedSet<String> names = new TreeSet<>();
-        for (String written : read.texts("services")) {
-            List<String> parts = List.of(written.strip().split("[,;\\s]+", -1));
-            if (parts.size() > 1 && (read.isText("services") || written.matches("(?s).*[,;\\r\\n].*"))) {
+    private static List<Names> services(String root, SettingsReader read) {
+        List<Names> all = new ArrayList<>();
+        for (String element : read.texts("services")) {
+            String whole = element.strip();
+            List<String> parts =
+                    SEPARATORS.splitAsStream(whole).filter(part -> !part.isEmpty()).toList();
+            if (parts.stream().anyMatch(name -> name.matches(".+\\*|\\*.+"))) {
+                throw read.bad("services", "whole names, or \"*\" alone for all: there are no patterns");
+            }
+            parts.forEach(name -> explained(root + ".services", () -> ServiceDefinition.checkedName(name)));
+            List<String> lines = whole.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+            if (!lines.equals(parts) && lines.stream().allMatch(LinkSettings::isName)) {
                 LOG.warn(
                         "this may be one service or several, and all are copied: key={}.services value={}"
-                                + " advice=write a list with one name in each element",
+                                + " advice=if several are meant, write a list with one name in each element",
                         root,
-                        ShownText.one(written));
-                names.addAll(parts);
-                written.lines().map(String::strip).filter(LinkSettings::isName).forEach(names::add);
+                        ShownText.one(whole));
+                all.add(new Names(parts.isEmpty() ? List.of(lines) : List.of(lines, parts)));
             } else {
-                names.add(written.strip());
+                parts.forEach(name -> all.add(new Names(List.of(List.of(name)))));
             }
         }
-        names.remove("");
-        if (names.stream().anyMatch(name -> name.matches(".+\\*|\\*[^,;\\s]+"))) {
-            throw read.bad("services", "whole names, or \"*\" alone for all: there are no patterns");
-        }
-        return names;
+        return all.stream().distinct().toList();
     }
 
     private static boolean isName(String text) {
@@ -185,9 +216,9 @@ public record LinkSettings(
     }
 
     /** Returns the ranges of those prefixes that do not begin with another one. */
-    private static List<KeyRange> widest(SortedSet<Bytes> prefixes) {
+    private static List<KeyRange> widest(Stream<Bytes> prefixes) {
         List<KeyRange> ranges = new ArrayList<>();
-        for (Bytes prefix : prefixes) {
+        for (Bytes prefix : prefixes.sorted().toList()) {
             if (ranges.isEmpty() || !ranges.get(ranges.size() - 1).contains(prefix)) {
                 ranges.add(KeyRange.prefix(prefix));
             }

@@ -1,6 +1,7 @@
 package io.murmuration.sites.internal;
 
 import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.Leases;
 import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
@@ -46,6 +47,9 @@ final class Pull {
     /** For a page of keys, and for watches that do not move although the site answers. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    /** How often it looks whether changes still have to wait. */
+    private static final Duration LOOK = Duration.ofMillis(250);
+
     /** Prefixes are read one by one, as their pages may fill the line. */
     private static final int SERVICES_AT_ONCE = 16;
 
@@ -57,6 +61,7 @@ final class Pull {
     private final SourceSite source;
     private final CopyWriter writer;
     private final Backlog backlog;
+    private final ReturningInstances returning = new ReturningInstances();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<WatchHandle> watches = new ArrayList<>();
 
@@ -81,6 +86,7 @@ final class Pull {
     private boolean isLoaded;
 
     private boolean writing;
+    private boolean looksAgain;
 
     private long movedNanos;
     private volatile boolean hasWorked;
@@ -194,16 +200,49 @@ final class Pull {
             overtaken.remove(place);
             page.entries().stream()
                     .filter(entry -> !told.contains(entry.key()))
-                    .forEach(entry -> backlog.put(entry.key(), entry.value()));
+                    .forEach(this::put);
             rest(range, page).ifPresentOrElse(rest -> readSite(place, rest, next), next);
         });
     }
 
     private void readCopy(KeyRange range) {
         then(page(home.kv(), range), page -> {
-            page.entries().forEach(entry -> backlog.present(entry.key(), entry.value()));
+            page.entries().forEach(this::present);
             rest(range, page).ifPresentOrElse(this::readCopy, this::beat);
         });
+    }
+
+    private long now() {
+        return home.kv().timing().nowNanos();
+    }
+
+    private void put(KeyValue entry) {
+        backlog.put(entry.key(), entry.value());
+        if (Spellings.isNamed(link, entry.key())) {
+            returning.put(entry, now());
+        }
+    }
+
+    private void delete(Bytes key) {
+        backlog.delete(key);
+        long session = returning.delete(key, now());
+        if (session != 0) {
+            // Without an answer, the instance goes when its time is over.
+            new Leases(source.kv().get().client())
+                    .describe(session)
+                    .thenRun(() -> step(() -> {
+                        returning.deregistered(key);
+                        write();
+                    }));
+        }
+    }
+
+    private void present(KeyValue copied) {
+        backlog.present(copied.key(), copied.value());
+        Bytes key = SiteKeys.original(link.site(), copied.key());
+        if (Spellings.isNamed(link, key)) {
+            returning.present(key, copied.value(), now());
+        }
     }
 
     private static CompletionStage<Reading> page(Kv kv, KeyRange range) {
@@ -236,11 +275,8 @@ final class Pull {
         if (event instanceof WatchEvent.Changed changed) {
             changed.changes().stream()
                     .filter(WatchEvent.Change::isDelete)
-                    .forEach(each -> backlog.delete(each.entry().key()));
-            changed.changes().stream()
-                    .filter(each -> !each.isDelete())
-                    .forEach(
-                            each -> backlog.put(each.entry().key(), each.entry().value()));
+                    .forEach(each -> delete(each.entry().key()));
+            changed.changes().stream().filter(each -> !each.isDelete()).forEach(each -> put(each.entry()));
             Set<Bytes> told = overtaken.get(place);
             if (told != null) {
                 changed.changes().forEach(each -> told.add(each.entry().key()));
@@ -255,7 +291,7 @@ final class Pull {
                             : "the site has compacted changes that the copy lacks");
         }
         if (awaited != null && passed[place] < awaited.revision()) {
-            movedNanos = home.kv().timing().nowNanos();
+            movedNanos = now();
         }
         write();
     }
@@ -273,7 +309,7 @@ final class Pull {
             throw new IllegalStateException("the site has gone back from revision " + heard + " to " + mark.revision()
                     + ", as after an old image of its disk was restored");
         }
-        long now = home.kv().timing().nowNanos();
+        long now = now();
         if (awaited == null) {
             awaited = mark;
             movedNanos = now;
@@ -293,6 +329,7 @@ final class Pull {
             isLoaded = true;
             awaited = null;
         }
+        holdBack();
         if (isLoaded && !writing && (reachedIsNew || backlog.hasNews())) {
             writing = true;
             reachedIsNew = false;
@@ -311,6 +348,20 @@ final class Pull {
                     link.scope(),
                     SiteScope.NOTHING));
         }
+    }
+
+    private void holdBack() {
+        Set<Bytes> held = returning.held(now());
+        backlog.hold(held);
+        if (!held.isEmpty() && !looksAgain) {
+            looksAgain = true;
+            home.kv().timing().after(LOOK, () -> step(this::lookAgain));
+        }
+    }
+
+    private void lookAgain() {
+        looksAgain = false;
+        write();
     }
 
     /** @param after what holds when the round is over */

@@ -38,13 +38,45 @@ final class Spellings {
         if (link.scope().services().isEmpty() || link.scope().hasService("*")) {
             return CompletableFuture.completedStage(link.ranges());
         }
-        Op.Range all = new Op.Range(KeyRange.prefix(SERVICES), 0, 1, true, true, false);
-        return site.get()
-                .find(all, ReadMode.LINEARIZABLE)
-                .thenApply(allowed -> widened(link))
+        return mayRead(site, List.of("*"))
+                .thenCompose(all -> all ? CompletableFuture.completedStage(widened(link)) : allowed(link, site));
+    }
+
+    /** Leaves out the reading of a name that the site refuses, unless it refuses both. */
+    private static CompletionStage<List<KeyRange>> allowed(LinkSettings link, Supplier<Kv> site) {
+        CompletionStage<List<String>> names = CompletableFuture.completedStage(List.of());
+        for (LinkSettings.Names each : link.services()) {
+            names = names.thenCompose(before -> allowed(each, site).thenApply(more -> both(before, more)));
+        }
+        return names.thenApply(all -> LinkSettings.ranges(all, link.scope().prefixes()));
+    }
+
+    private static CompletionStage<List<String>> allowed(LinkSettings.Names names, Supplier<Kv> site) {
+        List<String> whole = names.readings().get(0);
+        if (names.readings().size() == 1) {
+            return CompletableFuture.completedStage(whole);
+        }
+        List<String> parts = names.readings().get(1);
+        return mayRead(site, whole)
+                .thenCombine(
+                        mayRead(site, parts),
+                        (one, several) -> one.equals(several) ? both(whole, parts) : one ? whole : parts);
+    }
+
+    private static List<String> both(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    private static CompletionStage<Boolean> mayRead(Supplier<Kv> site, List<String> services) {
+        CompletionStage<?> reads = CompletableFuture.completedStage(List.of());
+        for (KeyRange range : LinkSettings.ranges(services, List.of())) {
+            Op.Range count = new Op.Range(range, 0, 1, true, true, false);
+            reads = reads.thenCompose(before -> site.get().find(count, ReadMode.LINEARIZABLE));
+        }
+        return reads.thenApply(allowed -> true)
                 .exceptionallyCompose(failure -> GroupClient.causeOf(failure) instanceof CoordinationException refused
                                 && refused.reason() == Reason.PERMISSION_DENIED
-                        ? CompletableFuture.completedStage(link.ranges())
+                        ? CompletableFuture.completedStage(false)
                         : CompletableFuture.failedStage(failure));
     }
 
@@ -61,7 +93,11 @@ final class Spellings {
 
     /** Says whether a link names a key that it has read. */
     static boolean isNamed(LinkSettings link, Bytes key) {
-        return !key.startsWith(SERVICES)
-                || link.scope().hasService(key.utf8().substring(SERVICES.size()).split("/", 2)[0]);
+        return !key.startsWith(SERVICES) || link.scope().hasService(serviceOf(key));
+    }
+
+    /** Returns the service of the key of an instance; empty for other keys. */
+    static String serviceOf(Bytes key) {
+        return key.startsWith(SERVICES) ? key.utf8().substring(SERVICES.size()).split("/", 2)[0] : "";
     }
 }

@@ -149,11 +149,25 @@ class BacklogTest {
     }
 
     @Test
-    void theNameOfAServiceIsTakenWhole() {
-        KeyRange whole = KeyRange.prefix(InstanceCodec.prefix("order service"));
+    void oneTextOfPrefixesIsRefusedUnlessCommasSeparateThem() {
+        assertThat(List.of("p/ q/", "p/;q/", "p/\\nq/"))
+                .allSatisfy(text -> assertThatThrownBy(() -> link("prefixes = \"" + text + "\""))
+                        .hasMessageContaining("one text with commas"));
+        assertThat(link("prefixes = \"p/, q/\"").scope().prefixes()).containsExactly("p/", "q/");
+        assertThat(link("prefixes = [\"my prices/\"]").scope().prefixes()).containsExactly("my prices/");
+    }
 
-        assertThat(link("services = [\"order service\"]").ranges()).containsExactly(whole);
-        assertThat(link("services = \"order service\"").ranges()).hasSize(3).contains(whole);
+    @Test
+    void aNameWithBlanksIsCopiedWholeAndInParts() {
+        for (String written : List.of("[\"Order Service\"]", "\"Order Service\"")) {
+            Backlog backlog = new Backlog(link("services = " + written));
+            Stream.of("Order Service", "Order", "Service", "Orders")
+                    .forEach(name -> backlog.put(InstanceCodec.key(name, "a"), Bytes.of("1")));
+
+            assertThat(round(backlog).get(0))
+                    .containsExactlyInAnyOrder(
+                            "+/_services/Order Service/a", "+/_services/Order/a", "+/_services/Service/a");
+        }
         assertThat(link("services = \"a, b\"").ranges())
                 .isEqualTo(link("services = [a, b]").ranges());
         assertThatThrownBy(() -> link("services = [\"web-*\"]")).hasMessageContaining("no patterns");

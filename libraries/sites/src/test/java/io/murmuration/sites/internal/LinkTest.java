@@ -11,18 +11,26 @@ import io.murmuration.consensus.ElectionListener;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Permission;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.internal.client.PagedRead;
+import io.murmuration.consensus.internal.node.ServingNode;
+import io.murmuration.consensus.rights.Area;
 import io.murmuration.services.Balancer;
+import io.murmuration.services.Registration;
 import io.murmuration.services.Services;
 import io.murmuration.services.api.Balancing;
+import io.murmuration.services.api.Check;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
+import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.SiteState;
 import io.murmuration.sites.SiteKv;
 import io.murmuration.sites.SiteStatus;
@@ -43,6 +51,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -307,6 +316,60 @@ class LinkTest {
         assertThat(west.time().elapsed().minus(crashed)).isLessThan(Duration.ofSeconds(15));
     }
 
+    private List<String> billing() {
+        return east.await(billingInTheWest(east.node(1).system())).stream()
+                .map(ServiceInstance::address)
+                .toList();
+    }
+
+    private void staysFor(int seconds, String address) {
+        for (int tenth = 0; tenth < 10 * seconds; tenth++) {
+            pass(Duration.ofMillis(100));
+            assertThat(billing()).containsExactly(address);
+        }
+    }
+
+    @Test
+    void theLastInstanceStaysInTheCopyWhileItsNodeRegistersAndChecksItAgain() {
+        register(west, 1, "10.0.2.1");
+        linkAll();
+        Bytes key = InstanceCodec.key("billing", "node-1:8080");
+        long session = west.await(kv(west).get(key.utf8())).orElseThrow().session();
+        west.faults().crash(west.node(1));
+        west.faults().restart(west.node(1));
+        west.await(west.node(1).coordination().leases().revoke(session).exceptionally(ended -> null));
+        assertThat(keys(west, "/_services/")).isEmpty();
+        staysFor(1, "10.0.2.1");
+
+        Registration again = Services.get(west.node(1).system())
+                .register(ServiceDefinition.of("billing", 8080).at("10.0.2.2").with(Check.ttl(Duration.ofMinutes(1))));
+        assertThat(west.await(again.registered()).isUsable()).isFalse();
+        staysFor(5, "10.0.2.1");
+        again.pass();
+        pass(Duration.ofSeconds(2));
+        assertThat(billing()).containsExactly("10.0.2.2");
+
+        again.close();
+        pass(Duration.ofSeconds(1));
+        assertThat(billing()).as("after its deregistration").isEmpty();
+    }
+
+    @Test
+    void aLinkThatConnectsAnewKeepsTheLastInstanceForAMoment() {
+        register(west, 1, "10.0.2.1");
+        link(east.node(3));
+        await("the first copy", () -> state().filter(SiteState::complete).isPresent());
+        east.faults().crash(east.node(3));
+        west.faults().crash(west.node(1));
+        pass(Duration.ofSeconds(15));
+        link(east.node(2));
+        await("another node copies", () -> status().node().equals("node-2"));
+
+        staysFor(2, "10.0.2.1");
+        pass(Duration.ofSeconds(4));
+        assertThat(billing()).isEmpty();
+    }
+
     @Test
     void theCopyIsNeverEmptyThroughCompactionAKillInABatchAndANewCluster() {
         fill("prices/old", 300);
@@ -512,6 +575,11 @@ class LinkTest {
                     .allSatisfy(read ->
                             assertThatThrownBy(() -> east.await(read)).hasMessageContaining("not been copied yet"));
             assertThat(east.await(priceOfTea(system))).isPresent();
+            Function<String, CompletionStage<Void>> atPort = prefix -> ServingNode.get(system)
+                    .requireKnown(kv(east), KeyRange.prefix(Bytes.of(prefix)), ReadMode.LINEARIZABLE);
+            assertThatThrownBy(() -> east.await(atPort.apply("/_sites/west/wages/")))
+                    .hasMessageContaining("not been copied yet");
+            east.await(atPort.apply("/_sites/west/prices/"));
             await("it is named", () -> status().problem().contains("yet: service search, prefix 'wages/'"));
         }
 
@@ -542,6 +610,25 @@ class LinkTest {
         linkAll();
 
         assertThat(keys(east, "/_sites/west//_services/")).containsOnlyKeys("Billing/node-1:80", "bILLING/node-1:80");
+    }
+
+    @Test
+    void aNameWithABlankIsCopiedAsFarAsTheSiteAllowsIt() {
+        more = "murmuration.sites.west { prefixes = [], services = [\"Order Service\", \"billing search\"] }";
+        Coordination far = west.node(1).coordination();
+        for (String name : List.of("Order Service", "billing", "search")) {
+            west.await(Services.get(west.node(1).system())
+                    .register(ServiceDefinition.of(name, 80))
+                    .registered());
+            west.await(far.users().allow("exported", List.of(new Permission(Area.SERVICE.ranges(name).get(0), true, false))));
+        }
+        west.await(far.users().grant("east", "exported"));
+        Coordination user = far.as(Caller.user("east", ""));
+        asked = node -> user;
+        linkAll();
+
+        assertThat(keys(east, "/_sites/west//_services/"))
+                .containsOnlyKeys("Order Service/node-1:80", "billing/node-1:80", "search/node-1:80");
     }
 
     @Test

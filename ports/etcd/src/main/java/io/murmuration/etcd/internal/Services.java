@@ -6,6 +6,7 @@ import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.etcd.internal.auth.AuthService;
 import io.murmuration.etcd.internal.auth.CallAuthenticator;
+import io.murmuration.etcd.internal.call.Authenticator;
 import io.murmuration.etcd.internal.call.Headers;
 import io.murmuration.etcd.internal.call.Methods;
 import io.murmuration.etcd.internal.cluster.ClientUrl;
@@ -14,6 +15,7 @@ import io.murmuration.etcd.internal.cluster.Health;
 import io.murmuration.etcd.internal.cluster.MaintenanceService;
 import io.murmuration.etcd.internal.cluster.MetricsPage;
 import io.murmuration.etcd.internal.cluster.OwnNode;
+import io.murmuration.etcd.internal.kv.CopyCheck;
 import io.murmuration.etcd.internal.kv.FirstRevision;
 import io.murmuration.etcd.internal.kv.KvService;
 import io.murmuration.etcd.internal.kv.LagCheck;
@@ -48,8 +50,9 @@ public final class Services {
         reached = serving.reached().thenAccept(headers::reachedLeader);
         coordination.listen(event -> serving.start(), OwnDispatcher.of(system));
         LeaderCheck leader = new LeaderCheck(coordination.kv(), headers);
+        Authenticator sender = new CopyCheck(serving, headers).after(gatekeeper);
         methods = new Methods(new LagCheck(serving)
-                .before(leader.before(node.before(new FirstRevision(coordination::kv).before(gatekeeper)))));
+                .before(leader.before(node.before(new FirstRevision(coordination::kv).before(sender)))));
 
         long heapBytes = HeapShares.of(system.settings().config()).bytes();
 

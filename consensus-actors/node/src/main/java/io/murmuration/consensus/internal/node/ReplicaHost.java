@@ -547,7 +547,7 @@ final class ReplicaHost {
         } else if (event instanceof GroupEvent.DiskFreed) {
             onDiskFreed(each);
         } else if (event instanceof GroupEvent.Lag lag && isStore) {
-            ServingNode.get(context.getSystem()).lags(lag.isBehind());
+            ServingNode.get(context.getSystem()).lags(lag.isBehind(), lag.missesWrites());
         } else if (event instanceof GroupEvent.HeapTooSmall small) {
             onHeapTooSmall(each, small);
         } else if (event instanceof GroupEvent.Outdated outdated) {
@@ -611,7 +611,7 @@ final class ReplicaHost {
     private void onActorStopped(@Nullable HostedReplica gone) {
         if (gone != null && gone.replicated == null) {
             tree().gone();
-            ServingNode.get(context.getSystem()).lags(false);
+            ServingNode.get(context.getSystem()).lags(false, false);
         }
         if (gone != null && gone.autopilot != null) {
             context.stop(gone.autopilot);

@@ -7,7 +7,9 @@ import com.typesafe.config.Config;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationSettings;
+import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.internal.client.GroupClient;
@@ -34,6 +36,12 @@ import org.slf4j.LoggerFactory;
  * read.
  */
 public final class ServingNode implements Extension {
+
+    /** Fails a read of keys that the store is to have, and has not got yet. */
+    @FunctionalInterface
+    public interface ReadCheck {
+        CompletionStage<Void> require(Kv kv, KeyRange range, ReadMode mode);
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(ServingNode.class);
 
@@ -63,6 +71,8 @@ public final class ServingNode implements Extension {
     private volatile boolean hasPort;
     private volatile boolean hasJoined;
     private volatile boolean isBehind;
+    private volatile boolean missesWrites;
+    private volatile ReadCheck readCheck = (kv, range, mode) -> CompletableFuture.completedStage(null);
     private volatile String whyNotReached = "no leader has answered it since its start";
     private volatile String whyNotRestored = "";
     private volatile String whyNotAnswering = "";
@@ -89,6 +99,24 @@ public final class ServingNode implements Extension {
         return isBehind ? BEHIND : "";
     }
 
+    /**
+     * Returns why balancers are to prefer other nodes. That lasts until the replica has caught up,
+     * also while no majority works and the node answers with what it has.
+     */
+    public String whyOutdated() {
+        return missesWrites ? BEHIND : "";
+    }
+
+    /** Sets the check of {@link #requireKnown}. The library of linked sites has one. */
+    public void checkReadsWith(ReadCheck check) {
+        readCheck = check;
+    }
+
+    /** Fails if a read of these reserved keys would take what is not copied yet for absent. */
+    public CompletionStage<Void> requireKnown(Kv kv, KeyRange range, ReadMode mode) {
+        return readCheck.require(kv, range, mode);
+    }
+
     /** Returns which registrations of this node the catalogue still lacks; empty if none. */
     public String whyNotRestored() {
         return whyNotRestored;
@@ -109,8 +137,13 @@ public final class ServingNode implements Extension {
         whenBehind.add(listener);
     }
 
-    /** The replica of the store has fallen behind, or that has ended. */
-    public void lags(boolean now) {
+    /**
+     * The replica of the store has fallen behind, or that has ended.
+     *
+     * @param misses whether it has not caught up since, even if no majority works
+     */
+    public void lags(boolean now, boolean misses) {
+        missesWrites = misses;
         if (now == isBehind) {
             return;
         }

@@ -9,6 +9,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.UserAdmin;
 import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
@@ -37,6 +38,8 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Member;
 import io.murmuration.security.AuditLog;
 import io.murmuration.services.Services;
+import io.murmuration.services.internal.OwnLinks;
+import io.murmuration.services.internal.SiteCopies;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +51,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,12 +191,26 @@ public class ClusterStore {
 
     /** Finds keys. */
     public CompletionStage<Reading> find(Op.Range range, ReadMode mode) {
-        return kv().find(range, mode);
+        return requireCopied(range.range(), mode).thenCompose(copied -> kv().find(range, mode));
     }
 
     /** Runs a transaction. */
     public CompletionStage<TxnResult> commit(Txn txn) {
-        return kv().commit(txn);
+        List<KeyRange> read = Stream.concat(
+                        txn.guards().stream().map(Compare::range),
+                        Stream.concat(txn.then().stream(), txn.otherwise().stream())
+                                .flatMap(op -> op instanceof Op.Range range ? Stream.of(range.range()) : Stream.of()))
+                .toList();
+        CompletionStage<Void> all = CompletableFuture.completedStage(null);
+        for (KeyRange range : read) {
+            all = all.thenCompose(before -> requireCopied(range, ReadMode.LINEARIZABLE));
+        }
+        return all.thenCompose(copied -> kv().commit(txn));
+    }
+
+    /** Fails if these keys are of a linked site, and a part of them has not been copied yet. */
+    CompletionStage<Void> requireCopied(KeyRange range, ReadMode mode) {
+        return SiteCopies.requireCopied(kv(), range, mode, OwnLinks.of(system));
     }
 
     /** Returns how full the store is. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.OpResult;
 import io.murmuration.consensus.api.Outcome;
@@ -116,6 +117,8 @@ final class StoreRoutes {
     static Answer children(ClusterStore store, Parameters query) throws InterruptedException {
         String below = query.required("path");
         query.refuseOthers();
+        await(store.requireCopied(
+                KeyRange.prefix(Bytes.of(below.endsWith("/") ? below : below + "/")), ReadMode.LINEARIZABLE));
         return Answer.json(200, StoreJson.children(await(store.kv().children(below))));
     }
 

@@ -193,7 +193,7 @@ final class ClusterNode implements ManagedNode {
         } else if (!unreachable.isEmpty()) {
             return Optional.of(unreachable);
         }
-        String behind = metrics.serving().whyBehind();
+        String behind = metrics.serving().whyOutdated();
         if (!behind.isEmpty()) {
             return Optional.of("the node sends clients to other nodes: " + behind);
         }

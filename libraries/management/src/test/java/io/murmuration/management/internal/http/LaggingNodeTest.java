@@ -25,10 +25,15 @@ class LaggingNodeTest {
     void metricsConsoleAndReadinessShowThatTheNodeLags() throws IOException {
         assertThat(ask("/metrics")).contains("murmuration_answering 1");
 
-        ServingNode.get(NODE.system()).lags(true);
+        ServingNode.get(NODE.system()).lags(true, true);
 
         assertThat(ask("/metrics")).contains("murmuration_answering 0");
         assertThat(ask("/console/now")).contains("This node sends clients to other nodes", "behind the majority");
         assertThat(NODE.ask(503, "GET", "/health/ready", "").toString()).contains("behind the majority");
+
+        // No majority works any more.
+        ServingNode.get(NODE.system()).lags(false, true);
+        assertThat(ask("/metrics")).contains("murmuration_answering 1");
+        NODE.ask(503, "GET", "/health/ready", "");
     }
 }

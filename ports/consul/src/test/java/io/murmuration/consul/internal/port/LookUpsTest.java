@@ -85,6 +85,21 @@ class LookUpsTest {
     }
 
     @Test
+    void theTenSecondsOfARestartedNodeDoNotRunWithoutAMajority() {
+        try (Cluster five = Cluster.start(ClusterSettings.of(5))) {
+            TestPort asked = new TestPort(five, five.node(1));
+            new TestPort(five, five.node(5)).register(WEB);
+            five.time().advance(Duration.ofSeconds(1));
+            List.of(2, 3, 4, 5).forEach(number -> five.faults().crash(five.node(number)));
+            five.faults().restart(five.node(5));
+
+            var web = asked.send("GET", "health/service/web?stale", "");
+            five.time().advance(Duration.ofSeconds(16));
+            assertThat(web).isCompletedWithValueMatching(reply -> reply.text().contains("cannot register yet"));
+        }
+    }
+
+    @Test
     void aNodeThatFallsBehindRefusesLookUpsButTakesReports() {
         port.register(WEB);
         port.put("kv/a", "1");
@@ -116,6 +131,7 @@ class LookUpsTest {
         cluster.faults().isolate(node);
         pass(6);
 
+        assertThat(ServingNode.get(node.system()).whyOutdated()).contains("behind the majority");
         assertThat(port.passing("web")).containsExactly("web");
         assertThat(port.get("catalog/services").headers()).containsEntry("X-Consul-KnownLeader", "false");
     }

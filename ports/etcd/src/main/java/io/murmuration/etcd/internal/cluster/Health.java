@@ -55,7 +55,7 @@ public final class Health {
 
     /** As in etcd, a node serves also without a leader: it still answers serializable reads. */
     private HealthCheckResponse statusOf(HealthCheckRequest request) {
-        HealthCheckResponse.ServingStatus own = serving.whyBehind().isEmpty()
+        HealthCheckResponse.ServingStatus own = serving.whyOutdated().isEmpty()
                 ? HealthCheckResponse.ServingStatus.SERVING
                 : HealthCheckResponse.ServingStatus.NOT_SERVING;
         return HealthCheckResponse.newBuilder()
@@ -76,14 +76,14 @@ public final class Health {
                 })
                 .exceptionally(failure -> "RAFT NO LEADER")
                 // Probes that restart a node use the serializable check.
-                .thenApply(reason -> reason.isEmpty() && !serializable ? serving.whyBehind() : reason)
+                .thenApply(reason -> reason.isEmpty() && !serializable ? serving.whyOutdated() : reason)
                 .thenApply(reason -> reason.isEmpty()
                         ? Methods.Page.json(200, "{\"health\":\"true\"}")
                         : Methods.Page.json(503, "{\"health\":\"false\",\"reason\":\"" + reason + "\"}"));
     }
 
     private CompletionStage<Methods.Page> ready(Map<String, String> query) {
-        String why = serving.whyBehind();
+        String why = serving.whyOutdated();
         return why.isEmpty()
                 ? probe("linearizable_read", ReadMode.LINEARIZABLE, query)
                 : CompletableFuture.completedFuture(

@@ -41,7 +41,7 @@ public final class LagCheck {
         };
     }
 
-    private static boolean isSerializable(Message request) {
+    static boolean isSerializable(Message request) {
         return request instanceof RangeRequest range
                 ? range.getSerializable()
                 : request instanceof TxnRequest txn && Requests.isSerializable(txn);

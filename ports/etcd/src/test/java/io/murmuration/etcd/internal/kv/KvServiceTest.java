@@ -9,11 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.etcd.internal.MemoryPort;
 import io.murmuration.etcd.internal.proto.TxnResponse;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +66,22 @@ class KvServiceTest {
         assertThat(keys(etcd.range("key: '/_' range_end: '\\0'"))).contains("/_counters/visits");
         assertThat(error(() -> etcd.put("key: '/_x'"))).contains("INVALID_ARGUMENT", "is reserved");
         assertThat(error(() -> etcd.delete("key: '/_' range_end: 'z'"))).contains("INVALID_ARGUMENT", "is reserved");
+    }
+
+    @Test
+    void readsOfWhatALinkHasNotCopiedYetAreRefused() {
+        ServingNode.get(cluster.node(1).system())
+                .checkReadsWith((kv, range, mode) -> range.contains(Bytes.of("/_sites/west/new"))
+                        ? CompletableFuture.failedStage(CoordinationException.refused(Reason.UNAVAILABLE, "not yet"))
+                        : CompletableFuture.completedStage(null));
+        String all = "key: '/_sites/west/' range_end: '/_sites/west0'";
+
+        assertThat(List.of(
+                        error(() -> etcd.range(all + " serializable: true")),
+                        error(() -> etcd.txn("compare { key: '/_sites/west/new' }")),
+                        error(() -> etcd.txn("success { request_txn { failure { request_range { " + all + " } } } }"))))
+                .containsOnly("UNAVAILABLE murmuration: not yet");
+        assertThat(etcd.range("key: '/_sites/west/old'").getCount()).isZero();
     }
 
     @Test
