@@ -546,7 +546,7 @@ public final class Services implements Extension {
                 system.getWhenTerminated().thenRun(server::close);
                 if (isMember(system)) {
                     members.add(copy.here()::noteMissed);
-                    members.whenJoined(copy::start);
+                    members.whenJoined(() -> members.recallMissed().thenRun(copy::start));
                 } else {
                     copy.start();
                 }

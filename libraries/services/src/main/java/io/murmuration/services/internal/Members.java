@@ -17,8 +17,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * The newest view of the members, and who wants to know when a member comes or goes. Thread-safe.
@@ -32,7 +36,9 @@ public final class Members implements MembershipListener {
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Restarts restarts;
+    private Supplier<CompletionStage<Void>> recall = () -> CompletableFuture.completedStage(null);
     private volatile MembershipView view;
+    private volatile boolean hasSnapshot;
 
     private Members(MembershipView view, Restarts restarts) {
         this.view = view;
@@ -50,13 +56,20 @@ public final class Members implements MembershipListener {
 
     /** Does the same for readers of the catalogue in this store, who ask for {@link #awaited}. */
     public static Members of(Membership membership, boolean needsJoin, Kv kv) {
-        return follow(membership, needsJoin, new Restarts(kv.timing()::nowNanos, then -> whenAnswered(kv, then)));
+        Restarts restarts = new Restarts(kv.timing()::nowNanos, then -> whenAnswered(kv, revision -> then.run()));
+        Members members = follow(membership, needsJoin, restarts);
+        members.recall = () -> {
+            CompletableFuture<Long> now = new CompletableFuture<>();
+            whenAnswered(kv, now::complete);
+            return now.thenCompose(revision -> RecentDeletions.read(kv, revision, members::missed));
+        };
+        return members;
     }
 
-    private static void whenAnswered(Kv kv, Runnable then) {
+    private static void whenAnswered(Kv kv, LongConsumer then) {
         kv.find(Op.Range.of(Bytes.EMPTY), ReadMode.LINEARIZABLE).whenComplete((read, failure) -> {
             if (failure == null) {
-                then.run();
+                then.accept(read.revision());
             } else {
                 kv.timing().again(Duration.ofSeconds(1), () -> whenAnswered(kv, then));
             }
@@ -118,6 +131,14 @@ public final class Members implements MembershipListener {
     }
 
     /**
+     * Notes the instances that have gone just before this node could follow the catalogue, as when
+     * all nodes restart together. Waits for a majority, and does not fail.
+     */
+    public CompletionStage<Void> recallMissed() {
+        return recall.get();
+    }
+
+    /**
      * Returns the services, in small letters, that have lost an instance with a node that has just
      * come back. If one has no instance, that is not known yet to be true.
      */
@@ -148,6 +169,8 @@ public final class Members implements MembershipListener {
 
     @Override
     public void onSnapshot(MembershipView snapshot) {
+        snapshot.members().forEach(member -> noteStart(member, hasSnapshot ? uidOf(member.name()) : 0));
+        hasSnapshot = true;
         view = snapshot;
         listeners.forEach(Runnable::run);
     }
@@ -155,12 +178,7 @@ public final class Members implements MembershipListener {
     @Override
     public void onEvent(MembershipEvent event) {
         if (event instanceof MembershipEvent.MemberChanged changed) {
-            Member now = changed.member();
-            Member before = view.byName().get(now.name());
-            long formerUid = before == null ? 0 : before.id().uid();
-            if (formerUid < now.id().uid()) {
-                restarts.started(now.name(), now.id().uid(), formerUid);
-            }
+            noteStart(changed.member(), uidOf(changed.member().name()));
         }
         view = view.apply(event);
         boolean moves = event instanceof MembershipEvent.MemberChanged
@@ -168,6 +186,17 @@ public final class Members implements MembershipListener {
                 && !(event instanceof MembershipEvent.TagsChanged);
         if (moves) {
             listeners.forEach(Runnable::run);
+        }
+    }
+
+    private long uidOf(String name) {
+        Member member = view.byName().get(name);
+        return member == null ? 0 : member.id().uid();
+    }
+
+    private void noteStart(Member member, long formerUid) {
+        if (formerUid < member.id().uid()) {
+            restarts.started(member.name(), member.id().uid(), formerUid);
         }
     }
 }

@@ -167,7 +167,8 @@ public record LinkSettings(
 
     /** Returns the keys of these services and prefixes, in ranges that do not overlap. */
     static List<KeyRange> ranges(Collection<String> services, Collection<String> prefixes) {
-        List<KeyRange> ranges = widest(services.stream().map(name -> InstanceCodec.prefix(name.equals("*") ? "" : name)));
+        List<KeyRange> ranges =
+                widest(services.stream().map(name -> InstanceCodec.prefix(name.equals("*") ? "" : name)));
         for (KeyRange range : widest(prefixes.stream().map(Bytes::of))) {
             KeyRange rest = range;
             for (Bytes internal : INTERNAL) {

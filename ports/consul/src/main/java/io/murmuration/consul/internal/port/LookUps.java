@@ -77,7 +77,8 @@ public final class LookUps {
                     node.restored(REGISTRATIONS);
                     return until(PATIENCE, () -> node.whyNotRestored().isEmpty());
                 })
-                .thenCompose(all -> view.caughtUp(""))
+                .thenCompose(all -> thread.take(members.recallMissed()))
+                .thenCompose(recalled -> view.caughtUp(""))
                 .whenComplete((read, failure) -> isRestored = true);
     }
 

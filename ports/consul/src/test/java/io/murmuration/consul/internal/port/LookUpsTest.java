@@ -74,6 +74,22 @@ class LookUpsTest {
     }
 
     @Test
+    void aNodeThatHasRestartedTooWaitsForInstancesThatWentBeforeItsFirstRead() {
+        port.register(WEB);
+        Node late = cluster.leader();
+        restart();
+        pass(25);
+        cluster.faults().crash(late);
+        cluster.faults().restart(late);
+
+        var web = new TestPort(cluster, late).send("GET", "health/service/web", "");
+        pass(3);
+        assertThat(web).isNotDone();
+        new TestPort(cluster, node);
+        assertThat(cluster.await(web).all("/Service/ID")).containsExactly("web");
+    }
+
+    @Test
     void instancesThatDoNotComeBackAreAbsentAfterTenSeconds() {
         port.register(WEB);
         pass(1);
