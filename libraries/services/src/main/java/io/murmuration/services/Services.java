@@ -106,7 +106,8 @@ public final class Services implements Extension {
         membership = Membership.get(system);
         kv = Coordination.get(system).kv();
         // A client needs no members, but the instances of the settings wait for a join.
-        members = Members.of(membership, isMember(system) || !settings.instances().isEmpty(), kv);
+        members =
+                Members.of(membership, isMember(system) || !settings.instances().isEmpty(), kv);
         external = new ExternalInstances(kv, members);
         CheckRunner runner = new Probes(settings.scripts(), system.dispatchers().lookup(Aside.CHECKS));
         registry = system.systemActorOf(

@@ -416,7 +416,8 @@ class SpringSettingsTest {
 
         assertThat(read.getString("murmuration.membership.tags.version")).isEqualTo("1.10");
         assertThat(read.getString("murmuration.membership.tags.rack")).isEqualTo("010");
-        assertThat(read.getStringList("murmuration.services.instances.web.tags")).containsExactly("1.10");
+        assertThat(read.getStringList("murmuration.services.instances.web.tags"))
+                .containsExactly("1.10");
         assertThatThrownBy(() -> ServicesSettings.from(read)).hasMessageContaining("dot between thousands");
     }
 

@@ -254,6 +254,15 @@ class ConsulPortTest {
                 .isEqualTo(403);
         assertThat(status("DELETE", "kv/?recurse", "")).isEqualTo(403);
 
+        checkSessionsAndTransactions(ann);
+
+        join(users.revokeToken(ann.id()));
+        assertThat(status("GET", "health/service/web", "")).isEqualTo(403);
+        assertThat(status("GET", "agent/service/unknown", "")).isEqualTo(403);
+        assertThat(status("GET", "status/leader", "")).isEqualTo(200);
+    }
+
+    private void checkSessionsAndTransactions(Token ann) {
         // Ann sees who holds a lock, but may end only her own sessions.
         String own = join(send("PUT", "session/create", "")).body().split("\"", -1)[3];
         token = "";
@@ -269,11 +278,6 @@ class ConsulPortTest {
                 .allSatisfy(verb -> assertThat(status("PUT", "txn", steps.formatted(verb, "we")))
                         .as(verb)
                         .isEqualTo(403));
-
-        join(users.revokeToken(ann.id()));
-        assertThat(status("GET", "health/service/web", "")).isEqualTo(403);
-        assertThat(status("GET", "agent/service/unknown", "")).isEqualTo(403);
-        assertThat(status("GET", "status/leader", "")).isEqualTo(200);
     }
 
     @Test

@@ -9,7 +9,7 @@ import io.murmuration.consensus.consul.ConsulResult.Cause;
 import io.murmuration.consensus.consul.ConsulResult.Failure;
 import io.murmuration.consensus.consul.ConsulStep.Verb;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** The bytes of a {@link ConsulRequest} and of its result. */
 @SuppressWarnings("EnumOrdinal") // the enums say that they only grow
@@ -23,7 +23,7 @@ public final class ConsulCodec {
     private static final int STEPS = 3;
     private static final int MOST_RANGES = 8;
     private static final int MOST_NODE_BYTES = 1_024;
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final String ID = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
     private static final List<Verb> VERBS = List.of(Verb.values());
     private static final List<Cause> CAUSES = List.of(Cause.values());
 
@@ -31,7 +31,10 @@ public final class ConsulCodec {
 
     /** Says whether a text has the form of the id of a session. */
     public static boolean isId(String text) {
-        return ID.matcher(text).matches();
+        return text.length() == ID.length()
+                && IntStream.range(0, ID.length())
+                        .allMatch(
+                                at -> (ID.charAt(at) == '-' ? "-" : "0123456789abcdef").indexOf(text.charAt(at)) >= 0);
     }
 
     public static byte[] encode(ConsulRequest request) {

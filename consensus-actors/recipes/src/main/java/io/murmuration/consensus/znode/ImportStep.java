@@ -36,7 +36,10 @@ public sealed interface ImportStep {
         /** Returns what the quota of the store counts for it, which is more than a command has. */
         public long sizeBytes() {
             long ofPath = ZnodePaths.isLong(path)
-                    ? Growth.ofKey(ZnodeKeys.path(path, LongPaths::aliasOf).size(), Bytes.of(path).size(), false)
+                    ? Growth.ofKey(
+                            ZnodeKeys.path(path, LongPaths::aliasOf).size(),
+                            Bytes.of(path).size(),
+                            false)
                     : 0;
             return 2 * Growth.OVERHEAD_BYTES
                     + ofPath

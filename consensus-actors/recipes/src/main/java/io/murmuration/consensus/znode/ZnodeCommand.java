@@ -102,7 +102,8 @@ public final class ZnodeCommand implements StoreCommand {
     }
 
     private static long heapBytes(String path, AccessList acl, int dataLength, boolean isEphemeral) {
-        long key = NAME_BYTES + (long) Bytes.of(LongPaths.asLongAsShortened(path)).size();
+        long key =
+                NAME_BYTES + (long) Bytes.of(LongPaths.asLongAsShortened(path)).size();
         long ofPath = ZnodePaths.isLong(path)
                 ? Growth.ofKey(NAME_BYTES, Bytes.of(path).size(), false)
                 : 0;

@@ -139,7 +139,8 @@ final class ZnodeDraft {
             return 0;
         }
         long ofPath = ZnodePaths.isLong(path) ? Growth.OVERHEAD_BYTES + path.length() : 0;
-        long ofKeys = 2 * (Growth.OVERHEAD_BYTES + LongPaths.asLongAsShortened(path).length());
+        long ofKeys =
+                2 * (Growth.OVERHEAD_BYTES + LongPaths.asLongAsShortened(path).length());
         return ofPath + ofKeys + znode.acl().sizeBytes() + znode.dataLength();
     }
 

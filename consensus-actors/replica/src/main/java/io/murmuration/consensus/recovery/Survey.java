@@ -68,14 +68,16 @@ public record Survey(List<Answer> answers) {
                 .filter(status -> votersOf(status).stream().anyMatch(voter -> voter.replica() == status.replica()))
                 .max(Comparator.comparingLong(GroupStatus::appliedIndex));
         return hasLeader()
-                || (bestInformed().filter(elects).isPresent() && candidate.stream().allMatch(elects));
+                || (bestInformed().filter(elects).isPresent()
+                        && candidate.stream().allMatch(elects));
     }
 
     /** Returns whether such voters are a majority, in both halves of a joint configuration. */
     public static boolean isMajority(GroupStatus status, Predicate<ReplicaAddress> counts) {
         return Stream.of("incoming", "outgoing").allMatch(other -> {
             List<ReplicaAddress> half = status.replicas().stream()
-                    .filter(each -> !each.role().equals("learner") && !each.state().equals(other))
+                    .filter(each ->
+                            !each.role().equals("learner") && !each.state().equals(other))
                     .map(ReplicaStatus::address)
                     .toList();
             return half.stream().filter(counts).count() > half.size() / 2;

@@ -37,6 +37,7 @@ class StoreConsulTest {
     private static final long MILLI = 1_000_000;
     private static final long TTL = 10_000;
     private static final long DELAY = 5_000;
+    private static final List<Verb> VERBS = List.of(Verb.values());
 
     private final SessionTable sessions = new SessionTable();
     private final Map<String, Long> leases = new HashMap<>();
@@ -228,7 +229,7 @@ class StoreConsulTest {
         for (int round = 0; round < 400; round++) {
             List<ConsulStep> steps = new ArrayList<>();
             for (int count = random.nextInt(1, 4); count > 0; count--) {
-                Verb verb = random.nextBoolean() ? Verb.LOCK : Verb.values()[random.nextInt(Verb.values().length)];
+                Verb verb = random.nextBoolean() ? Verb.LOCK : VERBS.get(random.nextInt(VERBS.size()));
                 steps.add(step(verb, "k" + random.nextInt(4), open.get(random.nextInt(open.size()))));
             }
             long before = store.hash();

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record SiteScope(Set<String> services, Set<String> prefixes) {
 
-    public static final SiteScope NOTHING = new SiteScope(Set.of(), Set.of());
+    public static final SiteScope NOTHING = new SiteScope(new TreeSet<>(), new TreeSet<>());
 
     private static final String ALL = "*";
 

@@ -187,13 +187,18 @@ public record LinkSettings(
         List<Names> all = new ArrayList<>();
         for (String element : read.texts("services")) {
             String whole = element.strip();
-            List<String> parts =
-                    SEPARATORS.splitAsStream(whole).filter(part -> !part.isEmpty()).toList();
+            List<String> parts = SEPARATORS
+                    .splitAsStream(whole)
+                    .filter(part -> !part.isEmpty())
+                    .toList();
             if (parts.stream().anyMatch(name -> name.matches(".+\\*|\\*.+"))) {
                 throw read.bad("services", "whole names, or \"*\" alone for all: there are no patterns");
             }
             parts.forEach(name -> explained(root + ".services", () -> ServiceDefinition.checkedName(name)));
-            List<String> lines = whole.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+            List<String> lines = whole.lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .toList();
             if (!lines.equals(parts) && lines.stream().allMatch(LinkSettings::isName)) {
                 LOG.warn(
                         "this may be one service or several, and all are copied: key={}.services value={}"

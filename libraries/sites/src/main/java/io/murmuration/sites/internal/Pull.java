@@ -198,9 +198,7 @@ final class Pull {
         overtaken.put(place, told);
         then(far(page(source.kv().get(), range)), page -> {
             overtaken.remove(place);
-            page.entries().stream()
-                    .filter(entry -> !told.contains(entry.key()))
-                    .forEach(this::put);
+            page.entries().stream().filter(entry -> !told.contains(entry.key())).forEach(this::put);
             rest(range, page).ifPresentOrElse(rest -> readSite(place, rest, next), next);
         });
     }

@@ -620,7 +620,10 @@ class LinkTest {
             west.await(Services.get(west.node(1).system())
                     .register(ServiceDefinition.of(name, 80))
                     .registered());
-            west.await(far.users().allow("exported", List.of(new Permission(Area.SERVICE.ranges(name).get(0), true, false))));
+            west.await(far.users()
+                    .allow(
+                            "exported",
+                            List.of(new Permission(Area.SERVICE.ranges(name).get(0), true, false))));
         }
         west.await(far.users().grant("east", "exported"));
         Coordination user = far.as(Caller.user("east", ""));

@@ -104,6 +104,7 @@ final class LayerRules {
                     "org.jspecify..",
                     TOP + "security.text")
             .or(nameMatching("java\\.security\\.(MessageDigest|NoSuchAlgorithmException)"))
+            .or(nameMatching("java\\.net\\.URL(En|De)coder"))
             .and(not(nameMatching(WORLDLY))));
 
     private static final DescribedPredicate<JavaClass> PRODUCT = not(resideInAnyPackage(
@@ -195,11 +196,14 @@ final class LayerRules {
                 .allowEmptyShould(true);
     }
 
-    /** Beside it, they may use what it hands out, their own start, and the helpers of clients. */
+    /**
+     * Beside it, they may use what it hands out, their own start, the table of callers, and the
+     * helpers of clients.
+     */
     static ArchRule portsReachTheNodeThroughServingNode() {
         String internal = TOP + "consensus.internal.";
         DescribedPredicate<JavaClass> hidden = resideInAnyPackage(internal + ".")
-                .and(not(resideInAnyPackage(internal + "port", internal + "client")))
+                .and(not(resideInAnyPackage(internal + "port", internal + "client", internal + "caller")))
                 .and(not(nameMatching(".*\\.node\\.(ServingNode|LocalTree|PortFigures|HeapShares)")));
         return noClasses()
                 .that()

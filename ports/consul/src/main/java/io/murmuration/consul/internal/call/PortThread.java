@@ -62,13 +62,16 @@ public final class PortThread implements Executor {
             if (executor instanceof EventExecutor loop) {
                 // Netty takes scheduled tasks only between two looks at the sockets. A look reads
                 // a request, and may leave the end of its connection to the next one.
-                Runnable again = () -> loop.schedule(() -> read.complete(null), 0, TimeUnit.NANOSECONDS);
-                var unused = loop.schedule(again, 0, TimeUnit.NANOSECONDS);
+                schedule(loop, () -> schedule(loop, () -> read.complete(null)));
             } else {
                 read.complete(null);
             }
         });
         return read;
+    }
+
+    private static void schedule(EventExecutor loop, Runnable task) {
+        var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
     }
 
     /** Returns whether a stage has succeeded within some time. Fails if it has failed by then. */
