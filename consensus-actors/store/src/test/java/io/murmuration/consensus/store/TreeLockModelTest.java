@@ -128,8 +128,7 @@ class TreeLockModelTest {
             }
         } else if (mine.request.mode() == request.mode() && mine.token == 0 && !request.waits()) {
             assertEquals(0, queues.ask(request).count());
-        } else if (mine.request.mode() == request.mode()
-                && (request.holdNanos() == 0 || request.holdNanos() == mine.request.holdNanos())) {
+        } else if (mine.request.mode() == request.mode() && request.holdNanos() == mine.request.holdNanos()) {
             queues.ask(request);
             mine.count++;
             mine.delayNanos = Math.max(mine.delayNanos, request.delayNanos());

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -66,7 +67,7 @@ public record SiteScope(Set<String> services, Set<String> prefixes) {
             }
             int same = Math.max(0, Arrays.mismatch(from, to.toArray()));
             Bytes longer = Bytes.wrap(Arrays.copyOf(from, Math.min(from.length, same + 1)));
-            return to.equals(KeyRange.prefix(longer).to()) ? longer : Bytes.wrap(Arrays.copyOf(from, same));
+            return Objects.equals(to, KeyRange.prefix(longer).to()) ? longer : Bytes.wrap(Arrays.copyOf(from, same));
         }
 
         /** Returns one key, or all that begin with it. */

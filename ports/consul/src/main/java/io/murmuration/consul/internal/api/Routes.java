@@ -71,7 +71,7 @@ public final class Routes {
         add("PUT", "txn", call -> kv.txn(call.request(), call.sender()));
     }
 
-    /** Adds the routes below {@code session}. */
+    /** Adds the routes of sessions. */
     public Routes with(SessionRoutes sessions) {
         add("PUT", "session/create", call -> sessions.create(call.request(), call.sender()));
         add("PUT", "session/destroy/", call -> sessions.destroy(call.request(), call.sender(), call.name("session")));
