@@ -111,9 +111,11 @@ class EventLoopTest {
         List<String> order = new ArrayList<>();
 
         loop.execute(() -> {
-            loop.schedule(3_000_000, () -> done.complete(order));
-            loop.schedule(2_000_000, () -> order.add("second"));
-            loop.schedule(1_000_000, () -> order.add("first"));
+            // A pause of this thread between two lines changes none of these orders.
+            loop.schedule(86_400_000_000_000L, () -> order.add("tomorrow"));
+            loop.schedule(1_000_000, () -> order.add("second"));
+            loop.schedule(-86_400_000_000_000L, () -> order.add("first"));
+            loop.schedule(2_000_000, () -> done.complete(order));
         });
 
         assertThat(done.join()).containsExactly("first", "second");

@@ -121,7 +121,7 @@ final class Reads {
                             return PortThread.done();
                         }
                         return query.detail == Detail.LOCK
-                                ? beside(Beside.FLAGS).thenCombine(beside(Beside.LOCK), (flags, locks) -> flags)
+                                ? beside(Beside.FLAGS).thenCombine(beside(Beside.LOCK), (flags, locks) -> null)
                                 : beside(Beside.FLAGS);
                     })
                     .thenApply(done -> found);
