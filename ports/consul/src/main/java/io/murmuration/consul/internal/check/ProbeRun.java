@@ -198,7 +198,10 @@ public final class ProbeRun {
                 bytes += part.readableBytes();
             } else if (part.forEachByte(head::take) >= 0) {
                 isDraining = true;
-                var unused = context.executor().schedule(() -> context.close(), REST_MILLIS, TimeUnit.MILLISECONDS);
+                Runnable close = () -> {
+                    var unused = context.close();
+                };
+                var unused = context.executor().schedule(close, REST_MILLIS, TimeUnit.MILLISECONDS);
                 finish(head.problem());
             }
             part.release();
