@@ -133,6 +133,7 @@ public final class LookUps {
     }
 
     /** A query that waits ends with the refusal when the node falls behind. */
+    @SuppressWarnings("CollectionUndefinedEquality") // a future is equal only to itself
     private CompletionStage<Answer> ask(Request request) {
         if (!request.has("index") && !request.has("hash")) {
             return routes.apply(request);
