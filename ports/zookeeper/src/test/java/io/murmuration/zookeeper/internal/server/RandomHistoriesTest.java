@@ -118,6 +118,7 @@ class RandomHistoriesTest {
         }
         simulation.pass(nanos);
         if (fault == Fault.FILL) {
+            simulation.until("a write is refused", () -> simulation.judge.countRefusedAsFull() > 0);
             simulation.cluster.await(server.node.coordination().kv().delete(KeyRange.prefix(Bytes.of("filler/"))));
         }
     }
