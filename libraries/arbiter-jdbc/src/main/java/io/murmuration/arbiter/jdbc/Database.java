@@ -167,6 +167,10 @@ final class Database {
             });
         }
 
+        Dialect dialect() throws IOException {
+            return run(Dialect::of);
+        }
+
         /** Returns whether a row has changed. The statement may run twice. */
         boolean update(String sql, Object... values) throws IOException {
             return run(connection -> execute(connection, sql, values));
@@ -194,8 +198,7 @@ final class Database {
             try {
                 String owns = "SELECT 1 FROM pg_class WHERE oid = 'murmuration_chunks'::regclass"
                         + " AND pg_has_role(relowner, 'USAGE')";
-                if (run(Dialect::of) == Dialect.POSTGRESQL
-                        && !query(owns, row -> true).isEmpty()) {
+                if (dialect() == Dialect.POSTGRESQL && !query(owns, row -> true).isEmpty()) {
                     update("VACUUM murmuration_chunks");
                 }
             } catch (IOException e) {

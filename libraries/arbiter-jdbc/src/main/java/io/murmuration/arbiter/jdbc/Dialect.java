@@ -27,6 +27,15 @@ enum Dialect {
         };
     }
 
+    /**
+     * Returns the most bytes of a file in one row. InnoDB keeps some free pages, which it needs to
+     * roll back and to delete, but a value that does not fit into half a page may take them too.
+     * With such values, a full MariaDB crashes or deletes nothing.
+     */
+    int rowBytes() {
+        return this == MARIADB ? 7_800 : 256 << 10;
+    }
+
     List<String> tables() {
         String bytes = switch (this) {
             case POSTGRESQL -> "BYTEA";

@@ -9,10 +9,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -27,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcArbiter implements Arbiter {
 
-    private static final int CHUNK_BYTES = 256 << 10;
+    /** What one statement writes or reads of a file. */
+    private static final int PART_BYTES = 256 << 10;
 
     /** A database frees the space of deleted rows in the background. A write waits this long. */
     private static final int PAUSES_FOR_SPACE = 20;
@@ -133,6 +137,7 @@ final class JdbcArbiter implements Arbiter {
         private final Session session;
         private final String file;
         private final Content content;
+        private int chunks;
 
         Upload(Session session, String file, Content content) {
             this.session = session;
@@ -145,8 +150,7 @@ final class JdbcArbiter implements Arbiter {
             String row = "INTO murmuration_files (id, name, changed) VALUES (?, ?, ?)";
             write(() -> session.insert(row, id, file, System.currentTimeMillis()));
             try {
-                int chunks = Parts.split(
-                        content, CHUNK_BYTES, (place, bytes, length, last) -> add(place, Arrays.copyOf(bytes, length)));
+                Parts.split(content, PART_BYTES, (place, bytes, length, last) -> add(place, bytes, length));
                 if (!write(() -> session.update("UPDATE murmuration_files SET chunks = ? WHERE id = ?", chunks, id))) {
                     throw new IOException(locate(file) + " was deleted before it was whole: write it again");
                 }
@@ -163,12 +167,19 @@ final class JdbcArbiter implements Arbiter {
             }
         }
 
-        private void add(int place, byte[] chunk) throws IOException {
-            write(() ->
-                    session.insert("INTO murmuration_chunks (id, place, content) VALUES (?, ?, ?)", id, place, chunk));
+        private void add(int part, byte[] bytes, int length) throws IOException {
+            int rowBytes = session.dialect().rowBytes();
+            StringJoiner rows = new StringJoiner(", ", "INTO murmuration_chunks (id, place, content) VALUES ", "");
+            List<Object> values = new ArrayList<>();
+            for (int from = 0; from == 0 || from < length; from += rowBytes) {
+                rows.add("(?, ?, ?)");
+                values.addAll(
+                        List.of(id, chunks++, Arrays.copyOfRange(bytes, from, Math.min(length, from + rowBytes))));
+            }
+            write(() -> session.insert(rows.toString(), values.toArray()));
             write(() -> session.update(
                     "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id));
-            if (place == 0) {
+            if (part == 0) {
                 // A vacuum needs maps of the table. Once the disk is full, it cannot create them.
                 session.vacuum();
             }
@@ -180,7 +191,8 @@ final class JdbcArbiter implements Arbiter {
             } catch (Database.Full full) {
                 // What nobody can read goes before a whole file does.
                 Optional<Boolean> result = repeat(write, deleteLeftovers(0) ? PAUSES_FOR_SPACE : 1);
-                if (result.isEmpty() && content.makeRoom()) {
+                // One file may be too little: InnoDB counts its free space in whole megabytes.
+                while (result.isEmpty() && content.makeRoom()) {
                     result = repeat(write, PAUSES_FOR_SPACE);
                 }
                 return result.orElseThrow(() -> full);
@@ -252,6 +264,7 @@ final class JdbcArbiter implements Arbiter {
         private final Session session = database.session(Database.FILE_SECONDS);
         private final String file;
         private final Whole whole;
+        private final ArrayDeque<byte[]> ahead = new ArrayDeque<>();
         private byte[] chunk = new byte[0];
         private int position;
         private int next;
@@ -263,19 +276,29 @@ final class JdbcArbiter implements Arbiter {
 
         private boolean hasMore() throws IOException {
             while (position == chunk.length && next < whole.chunks()) {
-                List<byte[]> found = session.query(
-                        "SELECT content FROM murmuration_chunks WHERE id = ? AND place = ?",
-                        row -> row.getBytes(1),
-                        whole.id(),
-                        next);
-                if (found.isEmpty()) {
-                    throw new IOException(locate(file) + " was deleted while it was read: use a newer backup");
+                if (ahead.isEmpty()) {
+                    readAhead();
                 }
-                chunk = found.get(0);
+                chunk = ahead.remove();
                 position = 0;
                 next++;
             }
             return position < chunk.length;
+        }
+
+        private void readAhead() throws IOException {
+            int rows = Math.min(
+                    whole.chunks() - next, PART_BYTES / session.dialect().rowBytes());
+            List<byte[]> found = session.query(
+                    "SELECT content FROM murmuration_chunks WHERE id = ? AND place >= ? AND place < ? ORDER BY place",
+                    row -> row.getBytes(1),
+                    whole.id(),
+                    next,
+                    next + rows);
+            if (found.size() < rows) {
+                throw new IOException(locate(file) + " was deleted while it was read: use a newer backup");
+            }
+            ahead.addAll(found);
         }
 
         @Override

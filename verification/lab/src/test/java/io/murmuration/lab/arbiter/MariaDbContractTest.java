@@ -1,11 +1,19 @@
 package io.murmuration.lab.arbiter;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.backup.TransientBackups;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("process")
@@ -17,34 +25,61 @@ class MariaDbContractTest extends SqlContract {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        String data = "--datadir=" + folder.resolve("data");
-        String user = "--user=" + System.getProperty("user.name");
-        new LocalServer(
-                        folder,
-                        List.of(
-                                LocalServer.program("mariadb-install-db"),
-                                "--no-defaults",
-                                data,
-                                user,
-                                "--skip-name-resolve"))
-                .awaitSuccess();
+        port = LocalServer.freePorts(1).get(0);
+        server = start(folder, port, List.of());
+    }
+
+    private LocalServer start(Path folder, int at, List<String> options) throws Exception {
+        List<String> common = new ArrayList<>(List.of(
+                "--no-defaults",
+                "--datadir=" + folder.resolve("data"),
+                "--user=" + System.getProperty("user.name"),
+                "--skip-name-resolve"));
+        common.addAll(options);
+        new LocalServer(folder, command("mariadb-install-db", common)).awaitSuccess();
         Path first = Files.writeString(
                 folder.resolve("first.sql"),
                 "GRANT ALL ON *.* TO test@'127.0.0.1' IDENTIFIED BY '" + PASSWORD + "' WITH GRANT OPTION;\n");
-        port = LocalServer.freePorts(1).get(0);
-        server = new LocalServer(
+        common.addAll(List.of(
+                "--init-file=" + first,
+                "--socket=" + folder.resolve("socket"),
+                "--bind-address=127.0.0.1",
+                "--port=" + at));
+        LocalServer started = new LocalServer(folder, command("mariadbd", common));
+        started.awaitAnswer(() -> execute(urlOf(at, ""), "SELECT 1"));
+        return started;
+    }
+
+    private static List<String> command(String program, List<String> options) {
+        return Stream.concat(Stream.of(LocalServer.program(program)), options.stream())
+                .toList();
+    }
+
+    private static String urlOf(int at, String database) {
+        return "jdbc:mariadb://127.0.0.1:" + at + "/" + database + "?sslMode=disable&user=test&password=" + PASSWORD;
+    }
+
+    @Test
+    void backupsAndRecordsGoOnInATablespaceThatCannotGrow(@TempDir Path folder) throws Exception {
+        int at = LocalServer.freePorts(1).get(0);
+        LocalServer small = start(
                 folder,
-                List.of(
-                        LocalServer.program("mariadbd"),
-                        "--no-defaults",
-                        data,
-                        user,
-                        "--init-file=" + first,
-                        "--socket=" + folder.resolve("socket"),
-                        "--skip-name-resolve",
-                        "--bind-address=127.0.0.1",
-                        "--port=" + port));
-        server.awaitAnswer(() -> execute(administration(), "SELECT 1"));
+                at,
+                List.of("--innodb-file-per-table=OFF", "--innodb-data-file-path=ibdata1:12M:autoextend:max:32M"));
+        try (small) {
+            execute(urlOf(at, ""), "CREATE DATABASE shop");
+            Arbiter full = closedLater(Arbiters.open(urlOf(at, "shop"), system));
+            TransientBackups backups = new TransientBackups(full, "shop", 100);
+            String version = null;
+            String newest = "";
+
+            for (int revision = 1; revision <= 50; revision++) {
+                newest = save(backups, revision);
+                version = full.swap("r", version, bytes(newest)).orElseThrow();
+            }
+
+            assertThat(full.list("")).contains(newest).hasSizeBetween(2, 35);
+        }
     }
 
     @AfterAll
@@ -67,13 +102,15 @@ class MariaDbContractTest extends SqlContract {
 
     @Override
     String administration() {
-        return "jdbc:mariadb://127.0.0.1:" + port + "/?sslMode=disable&user=test&password=" + PASSWORD;
+        return urlOf(port, "");
     }
 
+    /** A chunk of 256 KiB is 34 rows here. */
     @Override
     List<String> fullAt(int chunks) {
         return List.of("CREATE TRIGGER quota BEFORE INSERT ON murmuration_chunks FOR EACH ROW"
-                + " IF (SELECT COUNT(*) FROM murmuration_chunks) >= " + chunks
+                + " IF NEW.place % 34 = 0 AND (SELECT COUNT(*) FROM murmuration_chunks WHERE place % 34 = 0) >= "
+                + chunks
                 + " THEN SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1114; END IF");
     }
 
