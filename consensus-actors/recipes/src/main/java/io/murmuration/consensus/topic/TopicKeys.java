@@ -16,7 +16,6 @@ import io.murmuration.consensus.api.Reason;
  *   <li>{@code p/SUBSCRIBER}: the position of a subscriber
  *   <li>{@code problem/SUBSCRIBER}: a {@link Problem}, while its listener fails
  *   <li>{@code problem/SUBSCRIBER#POSITION}: the same, for a message before the stored position
- *   <li>{@code removed}: the revision that published the first message, once that is deleted
  *   <li>{@code retention}: messages and bytes, with a space between them
  * </ul>
  */
@@ -49,11 +48,6 @@ public record TopicKeys(String topic) {
 
     public Bytes retention() {
         return key("retention");
-    }
-
-    /** Returns the key that tells this topic from a former one that a recovery has lost. */
-    public Bytes removed() {
-        return key("removed");
     }
 
     public KeyRange subscribers() {

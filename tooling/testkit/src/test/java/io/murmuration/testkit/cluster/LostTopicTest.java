@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.DurableTopic.Start;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.topic.TopicKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -16,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A recovery loses a whole topic, while its subscribers keep running. */
 @Tag("real-time")
@@ -130,5 +135,33 @@ class LostTopicTest {
         assertThat(handled).containsExactly("old 1", "old 2");
         assertThatThrownBy(() -> cluster.await(running.ended())).hasMessageContaining("subscribe again");
         assertThat(cluster.await(topic.position("billing"))).isEmpty();
+    }
+
+    /** A plain deletion of the keys stands for a publisher of an earlier release. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLossIsNoticedWhoeverDeletesTheNewMessagesUpToTheOldPosition(boolean wholeTopic) {
+        DurableTopic.Subscription running = topic.subscribe(Start.oldest(), message -> handled.add(message.text()));
+        TopicKeys keys = new TopicKeys("orders");
+
+        recoverAnd(() -> {
+            publish(behind, "a", "b");
+            if (wholeTopic) {
+                DurableTopic again = behind.coordination().topic("orders");
+                cluster.await(again.delete());
+                publish(behind, "c");
+                cluster.await(again.retain(1, 100));
+            } else {
+                publish(behind, "c");
+                cluster.await(behind.coordination()
+                        .kv()
+                        .commit(Txn.of(
+                                new Op.Delete(TopicKeys.upTo(keys.messages(), 2), false),
+                                new Op.Delete(TopicKeys.upTo(keys.sizes(), 2), false))));
+            }
+        });
+
+        assertThat(handled).containsExactly("old 1", "old 2");
+        assertThatThrownBy(() -> cluster.await(running.ended())).hasMessageContaining("subscribe again");
     }
 }

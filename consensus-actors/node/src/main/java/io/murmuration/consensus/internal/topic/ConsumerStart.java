@@ -1,7 +1,7 @@
 package io.murmuration.consensus.internal.topic;
 
 import io.murmuration.consensus.DurableTopic.Start;
-import io.murmuration.consensus.internal.topic.TopicStore.Kept;
+import io.murmuration.consensus.internal.topic.TopicStore.Newest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -15,7 +15,7 @@ public final class ConsumerStart {
 
     private final TopicStore store;
     private final Start ifNew;
-    private volatile @Nullable Kept atCall;
+    private volatile @Nullable Newest atCall;
 
     public ConsumerStart(TopicStore store, Start ifNew) {
         this.store = store;
@@ -37,17 +37,17 @@ public final class ConsumerStart {
 
     /** Returns the start in the topic as it is now. */
     public CompletionStage<Start> find() {
-        Kept then = atCall;
+        Newest then = atCall;
         if (then == null || (ifNew instanceof Start.After early && early.position() > then.position())) {
             return CompletableFuture.completedStage(ifNew);
         }
         long after = ifNew instanceof Start.After given ? given.position() : then.position();
         return store.last()
-                .thenCompose(last -> store.newestUpTo(after).thenApply(kept -> {
-                    if (last == 0 || kept.published() > then.revision()) {
+                .thenCompose(last -> store.newestUpTo(after, then.seen()).thenApply(kept -> {
+                    if (last == 0 || kept == TopicStore.USED_AGAIN) {
                         return Start.after(0);
-                    } else if (kept.position() > 0) {
-                        return Start.after(kept.position());
+                    } else if (kept > 0) {
+                        return Start.after(kept);
                     }
                     return ifNew instanceof Start.Now ? Start.oldest() : ifNew;
                 }));

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Writes the position of a named subscriber to the store, one write at a time. Thread-safe. */
 final class StoredPosition {
@@ -17,7 +17,7 @@ final class StoredPosition {
 
     private final TopicStore store;
     private final Bytes key;
-    private final LongSupplier seen;
+    private final Supplier<TopicStore.Seen> seen;
     private final Consumer<CoordinationException> onFailure;
     private long reached;
     private long stored;
@@ -26,10 +26,14 @@ final class StoredPosition {
 
     /**
      * @param stored the position that the store has
-     * @param seen returns a revision at which all messages that were reached had been published
+     * @param seen returns a state in which all messages that were reached had been published
      */
     StoredPosition(
-            TopicStore store, Bytes key, long stored, LongSupplier seen, Consumer<CoordinationException> onFailure) {
+            TopicStore store,
+            Bytes key,
+            long stored,
+            Supplier<TopicStore.Seen> seen,
+            Consumer<CoordinationException> onFailure) {
         this.store = store;
         this.key = key;
         this.seen = seen;
@@ -72,7 +76,7 @@ final class StoredPosition {
             }
             position = reached;
         }
-        return store.advanceUnlessLost(key, position, seen.getAsLong()).thenRun(() -> written(position));
+        return store.advanceUnlessLost(key, position, seen.get()).thenRun(() -> written(position));
     }
 
     private synchronized void written(long position) {

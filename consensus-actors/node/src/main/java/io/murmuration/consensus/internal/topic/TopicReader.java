@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.topic.TopicStore.Seen;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
@@ -34,8 +35,8 @@ final class TopicReader {
     /** The position of the newest message that was buffered. */
     private long fetched;
 
-    /** A revision at which all messages up to {@link #fetched} had been published. */
-    private volatile long seen;
+    /** A state in which all messages up to {@link #fetched} had been published. */
+    private volatile Seen seen = new Seen(0, 0);
 
     /** A position that it has fetched, and that a recovery of the store has lost; else -1. */
     private volatile long lost = -1;
@@ -65,11 +66,11 @@ final class TopicReader {
             }
             reading = false;
             fetched = position;
-            seen = page.revision();
+            seen = page.seen();
             page.messages().forEach(this::add);
             if (!page.more()) {
                 long number = ++watches;
-                watch = store.watchAfter(page.revision(), event -> hear(number, event));
+                watch = store.watchAfter(page.seen().revision(), event -> hear(number, event));
             }
         }
         onMessages.run();
@@ -106,20 +107,20 @@ final class TopicReader {
         for (WatchEvent.Change change : changed.changes()) {
             Message message = TopicStore.message(change.entry());
             if (message.position() <= fetched) {
-                throw usedAgain(message.position(), fetched);
+                throw usedAgain("has position " + message.position() + " after " + fetched);
             }
             add(message);
         }
-        seen = changed.revision();
+        seen = new Seen(seen.cluster(), changed.revision());
         if (buffer.size() >= TopicStore.PAGE || bytes >= BUFFER_BYTES) {
             unwatch();
         }
     }
 
-    private CoordinationException usedAgain(long position, long after) {
+    private CoordinationException usedAgain(String fact) {
         return CoordinationException.refused(
                 Reason.MALFORMED,
-                "topic '" + store.keys().topic() + "' has position " + position + " after " + after
+                "topic '" + store.keys().topic() + "' " + fact
                         + ": the store was recovered, or its keys were changed by hand; subscribe again");
     }
 
@@ -174,15 +175,15 @@ final class TopicReader {
     }
 
     private CompletionStage<Void> noteIfLost(long position) {
-        return store.newestUpTo(position).thenAccept(kept -> {
-            if (kept.published() > seen) {
-                throw usedAgain(Math.max(1, kept.position()), position);
+        return store.newestUpTo(position, seen).thenAccept(kept -> {
+            if (kept == TopicStore.USED_AGAIN) {
+                throw usedAgain("has used position " + position + " again");
             }
-            lost = kept.position() > 0 && kept.position() < position ? position : -1;
+            lost = kept > 0 && kept < position ? position : -1;
         });
     }
 
-    long seen() {
+    Seen seen() {
         return seen;
     }
 

@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.topic;
 
 import io.murmuration.consensus.DurableTopic.Message;
 import io.murmuration.consensus.DurableTopic.Status;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.Bytes;
@@ -17,6 +18,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.topic.Problem;
 import io.murmuration.consensus.topic.Retention;
@@ -42,6 +44,12 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
 
     /** Messages in one read. */
     static final int PAGE = 1_000;
+
+    /** In place of a position that a recovery has lost, and that a new message has got since. */
+    static final long USED_AGAIN = -1;
+
+    /** A recovery moves revisions to the clock in microseconds, so by more than this. */
+    private static final long RECOVERY_REVISIONS = 1_000_000;
 
     /** Messages that one command deletes; it takes some milliseconds. */
     private static final int DELETIONS = 5_000;
@@ -169,21 +177,9 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
             List<Op> both = List.of(
                     new Op.Delete(TopicKeys.upTo(keys.messages(), end), false),
                     new Op.Delete(TopicKeys.upTo(keys.sizes(), end), false));
-            return noteIfFirst(oldest)
-                    .thenCompose(noted -> kv.commit(new Txn(guards, both, List.of())))
+            return kv.commit(new Txn(guards, both, List.of()))
                     .thenCompose(done -> deleteUpTo(done.succeeded() && end < position ? position : 0, guards));
         });
-    }
-
-    /** A store that has no room even for that must still be trimmed. */
-    private CompletionStage<?> noteIfFirst(Kept oldest) {
-        if (oldest.position() != 1) {
-            return CompletableFuture.completedStage(null);
-        }
-        return kv.put(keys.removed(), Bytes.of(Long.toString(oldest.published())))
-                .exceptionallyCompose(failure -> GroupClient.reasonOf(failure).reason() == Reason.QUOTA
-                        ? CompletableFuture.completedStage(0L)
-                        : CompletableFuture.failedStage(GroupClient.causeOf(failure)));
     }
 
     /** Deletes all but the newest size, which says where the positions go on. */
@@ -193,7 +189,6 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                         new Op.Delete(TopicKeys.upTo(keys.messages(), last), false),
                         new Op.Delete(keys.subscribers(), false),
                         new Op.Delete(keys.problems(), false),
-                        new Op.Delete(KeyRange.single(keys.removed()), false),
                         new Op.Delete(KeyRange.single(keys.retention()), false))))
                 .thenApply(done -> null));
     }
@@ -218,18 +213,31 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                         .orElse(0L));
     }
 
+    /** A state of the store that was read. Each recovery gives the cluster another id. */
+    record Seen(long cluster, long revision) {}
+
+    private CompletionStage<Long> cluster() {
+        return new GroupAdmin(kv.client()).status().thenApply(GroupStatus::clusterId);
+    }
+
     /**
      * The first messages after some position.
      *
-     * @param revision of the store that was read
-     * @param more whether it had further ones
+     * @param more whether the store had further ones
      */
-    record Page(List<Message> messages, long revision, boolean more) {}
+    record Page(List<Message> messages, Seen seen, boolean more) {}
 
+    /** The id is read first, so that no recovery after the page goes unnoticed. */
     CompletionStage<Page> pageAfter(long position) {
-        return read(Op.Range.of(TopicKeys.after(keys.messages(), position)).withLimit(PAGE))
-                .thenApply(found -> new Page(
-                        found.entries().stream().map(TopicStore::message).toList(), found.revision(), found.more()));
+        Op.Range next = Op.Range.of(TopicKeys.after(keys.messages(), position)).withLimit(PAGE);
+        return cluster()
+                .thenCompose(cluster -> read(next)
+                        .thenApply(found -> new Page(
+                                found.entries().stream()
+                                        .map(TopicStore::message)
+                                        .toList(),
+                                new Seen(cluster, found.revision()),
+                                found.more())));
     }
 
     static Message message(KeyValue entry) {
@@ -266,28 +274,49 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
     }
 
     /**
-     * The newest position that is kept, up to some position.
+     * A position that is kept.
      *
      * @param position 0 if there is none
-     * @param published the revision at which its message was published. If all up to the position
-     *     are deleted, that of the topic's first message; 0 if that is not known
+     * @param published the revision at which its message was published
+     * @param restored whether a recovery has come after that
      * @param revision of the store that was read
      */
-    record Kept(long position, long published, long revision) {}
+    private record Kept(long position, long published, boolean restored, long revision) {}
 
-    CompletionStage<Kept> newest() {
-        return keptIn(KeyRange.prefix(keys.sizes()), true);
+    /** The position of the newest message, and when it was the newest. */
+    record Newest(long position, Seen seen) {}
+
+    CompletionStage<Newest> newest() {
+        return cluster()
+                .thenCompose(cluster -> keptIn(KeyRange.prefix(keys.sizes()), true)
+                        .thenApply(kept -> new Newest(kept.position(), new Seen(cluster, kept.revision()))));
     }
 
-    CompletionStage<Kept> newestUpTo(long position) {
-        return keptIn(TopicKeys.upTo(keys.sizes(), position), true).thenCompose(kept -> {
-            if (kept.position() > 0 || position == 0) {
-                return CompletableFuture.completedStage(kept);
-            }
-            return read(Op.Range.of(keys.removed())).thenApply(found -> {
-                String first = found.first().map(entry -> entry.value().utf8()).orElse("");
-                return new Kept(0, first.matches("[0-9]{1,18}") ? Long.parseLong(first) : 0, kept.revision());
-            });
+    /**
+     * Returns the newest position that is kept, up to this one; 0 if none is; or {@link
+     * #USED_AGAIN}.
+     *
+     * @param seen a state in which the message at the position had been published
+     */
+    CompletionStage<Long> newestUpTo(long position, Seen seen) {
+        return keptIn(TopicKeys.upTo(keys.sizes(), position), true)
+                .thenCompose(kept -> kept.position() > 0 || position == 0
+                        ? CompletableFuture.completedStage(
+                                kept.published() > seen.revision() ? USED_AGAIN : kept.position())
+                        : hasBegunAgain(seen).thenApply(again -> again ? USED_AGAIN : 0));
+    }
+
+    /**
+     * Says whether a recovery has lost the whole topic since a state. The positions of a topic that
+     * it keeps jump ahead, so a low position that was published after a recovery is of a new one.
+     * That holds whoever has deleted the messages before it.
+     */
+    private CompletionStage<Boolean> hasBegunAgain(Seen seen) {
+        return keptIn(KeyRange.prefix(keys.sizes()), false).thenCompose(oldest -> {
+            long later = oldest.published() - seen.revision();
+            return oldest.position() <= TopicKeys.RESTORE_JUMP && later > (oldest.restored() ? RECOVERY_REVISIONS : 0)
+                    ? cluster().thenApply(now -> now != seen.cluster())
+                    : CompletableFuture.completedStage(false);
         });
     }
 
@@ -298,23 +327,24 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                         .map(size -> new Kept(
                                 TopicKeys.position(size.key()),
                                 size.createRevision() - (size.version() - 1),
+                                size.version() > 1,
                                 found.revision()))
-                        .orElse(new Kept(0, 0, found.revision())));
+                        .orElse(new Kept(0, 0, false, found.revision())));
     }
 
     /**
      * Stores a position as {@link #advance} does, unless a recovery has lost its message and the
      * position may be that of another one.
      *
-     * @param seen a revision at which the message had been published
+     * @param seen a state in which the message had been published
      */
-    CompletionStage<?> advanceUnlessLost(Bytes subscriber, long position, long seen) {
+    CompletionStage<?> advanceUnlessLost(Bytes subscriber, long position, Seen seen) {
         Bytes digits = TopicKeys.digits(position);
         Bytes size = keys.sizes().concat(digits);
         List<Compare> usual = List.of(
                 isBefore(subscriber, position),
                 Compare.present(size),
-                Compare.number(size, Compare.Target.CREATE_REVISION, Compare.Relation.LESS, seen + 1));
+                Compare.number(size, Compare.Target.CREATE_REVISION, Compare.Relation.LESS, seen.revision() + 1));
         return kv.commit(new Txn(usual, List.of(Op.put(subscriber, digits)), List.of()))
                 .thenCompose(done -> {
                     CompletionStage<TxnResult> unchanged = CompletableFuture.completedStage(done);
@@ -325,9 +355,9 @@ public record TopicStore(Kv kv, TopicKeys keys, AtomicLong nextTrimNanos) {
                 });
     }
 
-    private CompletionStage<Boolean> isLost(long position, long seen) {
+    private CompletionStage<Boolean> isLost(long position, Seen seen) {
         return last().thenCompose(
-                        last -> newestUpTo(position).thenApply(kept -> last < position || kept.published() > seen));
+                        last -> newestUpTo(position, seen).thenApply(kept -> last < position || kept == USED_AGAIN));
     }
 
     /** A problem, and the key that has it. */
