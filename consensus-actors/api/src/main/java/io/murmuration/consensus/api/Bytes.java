@@ -1,5 +1,6 @@
 package io.murmuration.consensus.api;
 
+import io.murmuration.security.internal.Fingerprint;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -15,8 +16,6 @@ public final class Bytes implements Comparable<Bytes> {
 
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
     /** Up to this length, the first compiler makes a loop faster than the JDK's comparison. */
     private static final int SHORT_BYTES = 16;
@@ -71,8 +70,18 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     public boolean startsWith(Bytes prefix) {
-        return prefix.bytes.length <= bytes.length
-                && Arrays.equals(bytes, 0, prefix.bytes.length, prefix.bytes, 0, prefix.bytes.length);
+        byte[] start = prefix.bytes;
+        if (start.length > bytes.length) {
+            return false;
+        }
+        // Most keys differ from most prefixes in their first bytes.
+        int early = Math.min(start.length, SHORT_BYTES);
+        for (int i = 0; i < early; i++) {
+            if (bytes[i] != start[i]) {
+                return false;
+            }
+        }
+        return early == start.length || Arrays.equals(bytes, early, start.length, start, early, start.length);
     }
 
     /** Returns these bytes followed by {@code more}. */
@@ -115,17 +124,7 @@ public final class Bytes implements Comparable<Bytes> {
      * accidental collisions, not against attackers.
      */
     public long fingerprint() {
-        long mixed = bytes.length * SPREAD;
-        int place = 0;
-        for (; place + Long.BYTES <= bytes.length; place += Long.BYTES) {
-            mixed = (mixed ^ (long) LONGS.get(bytes, place)) * SPREAD;
-            mixed ^= mixed >>> 32;
-        }
-        for (; place < bytes.length; place++) {
-            mixed = (mixed ^ (bytes[place] & 0xff)) * SPREAD;
-            mixed ^= mixed >>> 32;
-        }
-        return mixed;
+        return Fingerprint.of(bytes, 0, bytes.length);
     }
 
     /** Returns them as text, for logs and messages. */

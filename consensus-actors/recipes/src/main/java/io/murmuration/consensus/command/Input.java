@@ -1,5 +1,6 @@
 package io.murmuration.consensus.command;
 
+import java.util.Arrays;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.Compare.Relation;
@@ -37,14 +38,40 @@ public final class Input {
     public static final List<Target> TARGETS = List.of(Target.values());
     public static final List<Relation> RELATIONS = List.of(Relation.values());
 
-    private final ByteBuffer bytes;
+    private final byte[] bytes;
+    private final int end;
     private final int size;
+    private int at;
     private int mostValueBytes = Limits.VALUE_BYTES;
 
     /** Reads big-endian from the buffer's position, which it does not move. */
-    public Input(ByteBuffer bytes) {
-        this.bytes = bytes.duplicate();
-        this.size = bytes.remaining();
+    public Input(ByteBuffer buffer) {
+        size = buffer.remaining();
+        if (buffer.hasArray()) {
+            bytes = buffer.array();
+            at = buffer.arrayOffset() + buffer.position();
+        } else {
+            bytes = new byte[size];
+            buffer.get(buffer.position(), bytes);
+        }
+        end = at + size;
+    }
+
+    Input(byte[] bytes, int from, int end) {
+        this.bytes = bytes;
+        this.at = from;
+        this.end = end;
+        this.size = end - from;
+    }
+
+    /** Returns the array that it reads, which must not be changed. */
+    public byte[] array() {
+        return bytes;
+    }
+
+    /** Returns the place of the next byte in the {@link #array}. */
+    public int position() {
+        return at;
     }
 
     /** Returns how many bytes there were to read at first. */
@@ -54,7 +81,7 @@ public final class Input {
 
     /** Returns a second reader that starts where this one is now. */
     public Input fork() {
-        return new Input(bytes);
+        return new Input(bytes, at, end);
     }
 
     /** Accepts values of up to {@link Limits#LARGE_VALUE_BYTES} from now on. */
@@ -64,19 +91,25 @@ public final class Input {
     }
 
     public int u1() {
-        return take(1).get() & 0xff;
+        return bytes[take(1)] & 0xff;
     }
 
     public int u2() {
-        return take(2).getShort() & 0xffff;
+        int from = take(2);
+        return (bytes[from] & 0xff) << 8 | (bytes[from + 1] & 0xff);
     }
 
     public int i4() {
-        return take(4).getInt();
+        return intAt(take(4));
     }
 
     public long i8() {
-        return take(8).getLong();
+        int from = take(8);
+        return (long) intAt(from) << 32 | (intAt(from + 4) & 0xffffffffL);
+    }
+
+    private int intAt(int from) {
+        return bytes[from] << 24 | (bytes[from + 1] & 0xff) << 16 | (bytes[from + 2] & 0xff) << 8 | (bytes[from + 3] & 0xff);
     }
 
     public boolean flag() {
@@ -96,6 +129,9 @@ public final class Input {
 
     /** Reads elements one after the other. */
     public <T> List<T> list(int count, Function<Input, T> element) {
+        if (count <= 1) {
+ return count == 1 ? List.of(element.apply(this)) : List.of();
+ }
         List<T> list = new ArrayList<>(Math.min(count, Limits.OPS)); // there may be fewer bytes
         for (int i = 0; i < count; i++) {
             list.add(element.apply(this));
@@ -136,10 +172,8 @@ public final class Input {
     }
 
     private byte[] copy(int length) {
-        take(length);
-        byte[] copy = new byte[length];
-        bytes.get(copy);
-        return copy;
+        int from = take(length);
+        return Arrays.copyOfRange(bytes, from, from + length);
     }
 
     /** Skips a value after checking its length, which it returns. */
@@ -165,16 +199,18 @@ public final class Input {
     /** Reads the place of a constant in the list of all. */
     public <T> T oneOf(List<T> all, String what) {
         int place = u1();
-        check(place < all.size(), what + " is unknown");
+        if (place >= all.size()) {
+ throw CoordinationException.refused(Reason.MALFORMED, what + " is unknown");
+ }
         return all.get(place);
     }
 
     public boolean hasMore() {
-        return bytes.hasRemaining();
+        return at < end;
     }
 
     public void end() {
-        check(!bytes.hasRemaining(), "unexpected bytes after the end");
+        check(at == end, "unexpected bytes after the end");
     }
 
     public KeyRange range() {
@@ -203,7 +239,6 @@ public final class Input {
     private void skip(int length) {
         check(length >= 0, "a length is negative");
         take(length);
-        bytes.position(bytes.position() + length);
     }
 
     public List<Op> ops() {
@@ -265,11 +300,12 @@ public final class Input {
         }
     }
 
-    /** Returns the buffer after checking that it has this many bytes left. */
-    private ByteBuffer take(int length) {
-        if (bytes.remaining() < length) {
+    /** Moves on by this many bytes, after checking that they are there. Returns where they begin. */
+    private int take(int length) {
+        if (end - at < length) {
             throw CoordinationException.refused(Reason.MALFORMED, "the bytes are truncated");
         }
-        return bytes;
+        at += length;
+        return at - length;
     }
 }

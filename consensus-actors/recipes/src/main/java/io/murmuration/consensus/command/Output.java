@@ -19,6 +19,8 @@ public final class Output {
     /** Bytes that {@link #entry} writes, without key and value. */
     public static final int ENTRY_BYTES = 2 + 4 * 8 + 4;
 
+    private static final int KEPT_BYTES = 4 << 10;
+
     private ByteBuffer bytes;
 
     public Output(int capacity) {
@@ -42,9 +44,29 @@ public final class Output {
     /** Returns and removes the first {@code length} bytes that were written. */
     public byte[] takeFirst(int length) {
         byte[] taken = Arrays.copyOf(bytes.array(), length);
+        dropFirst(length);
+        return taken;
+    }
+
+    /** Removes the first {@code length} bytes that were written. */
+    public void dropFirst(int length) {
         bytes.flip().position(length);
         bytes.compact();
-        return taken;
+    }
+
+    /** Returns the array with the written bytes, which is valid until more are written. */
+    public byte[] array() {
+        return bytes.array();
+    }
+
+    /** Returns the written bytes, and begins anew. A buffer that has grown large is not kept. */
+    byte[] takeAll() {
+        if (bytes.capacity() <= KEPT_BYTES) {
+            return takeFirst(size());
+        }
+        byte[] all = toBytes();
+        bytes = ByteBuffer.allocate(KEPT_BYTES);
+        return all;
     }
 
     public Output u1(int value) {

@@ -80,19 +80,21 @@ public final class StoreFormat {
     /**
      * Returns the response to a command or query.
      *
+     * @param out a buffer that may be used again for the next response
      * @param body executes the request, and writes what follows the revision. It may reject the
      *     request, which has then changed nothing
      * @param revision returns the newest revision after the request
      */
-    public static byte[] answer(Consumer<Output> body, LongSupplier revision) {
-        Output out = new Output(64).u1(OK).i8(0);
+    public static byte[] answer(Output out, Consumer<Output> body, LongSupplier revision) {
+        out.dropFirst(out.size());
+        out.u1(OK).i8(0);
         try {
             body.accept(out);
         } catch (CoordinationException refused) {
             return refusal(refused);
         }
         out.setI8(1, revision.getAsLong());
-        return out.toBytes();
+        return out.takeAll();
     }
 
     /**
@@ -117,7 +119,7 @@ public final class StoreFormat {
      * @param decoder reads it from the revision on
      */
     public static <T> T decode(byte[] answer, Function<Input, T> decoder) {
-        Input input = new Input(ByteBuffer.wrap(answer));
+        Input input = new Input(answer, 0, answer.length);
         CoordinationException refused;
         try {
             int state = input.u1();
@@ -143,7 +145,7 @@ public final class StoreFormat {
      * @param isTxn whether the response says if the guards held
      */
     public static long revisionOf(byte[] answer, boolean isTxn) {
-        Input input = new Input(ByteBuffer.wrap(answer));
+        Input input = new Input(answer, 0, answer.length);
         int state = input.u1();
         if (state != OK) {
             throw refusal(state, input);

@@ -1,5 +1,7 @@
 package io.murmuration.consensus.group;
 
+import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
@@ -126,12 +128,6 @@ final class CommandHandler {
                 // Without an entry in the log: the client repeats it soon.
                 return Refusal.WINDOW_FULL;
             }
-            String why = context.state.machine().refuse(ByteBuffer.wrap(command.command()));
-            if (why != null) {
-                return Refusal.notDone(Reason.MALFORMED, why);
-            }
-            // A replica of an older release could not apply the command, and would stop.
-            return isAboveLevel(command) ? Refusal.aboveLevel(levelOf(command), context.state.level()) : null;
         }
         if (request instanceof OpenSession open) {
             return checkOpening(open);
@@ -177,11 +173,11 @@ final class CommandHandler {
             boolean isLong = open.lease() && open.ttlMillis() > SessionTable.LONG_TTL_MILLIS;
             return (isLong || open.creation() != 0) && context.state.level() < FeatureLevel.ETCD;
         }
-        return innerOf(request) instanceof Command command && levelOf(command) > context.state.level();
+        return innerOf(request) instanceof Command command && levelOf(command, context.state.levelOf(ByteBuffer.wrap(command.command()))) > context.state.level();
     }
 
-    private int levelOf(Command command) {
-        int level = context.state.levelOf(ByteBuffer.wrap(command.command()));
+    /** @param level that the state machine needs for it */
+    private static int levelOf(Command command, int level) {
         return command.inOrder() ? Math.max(level, FeatureLevel.IN_ORDER) : level;
     }
 
@@ -215,7 +211,7 @@ final class CommandHandler {
         }
         // The quota may add one proposal.
         int most =
-                refuseAboveQuota(Math.min(queue.count() - permits.waiting(), Proposals.MOST - 1 - proposals.count()));
+                admit(Math.min(queue.count() - permits.waiting(), Proposals.MOST - 1 - proposals.count()));
         for (int i = 0; i < most; i++) {
             payloads.add(encode(queue.request(i)));
         }
@@ -240,18 +236,29 @@ final class CommandHandler {
     }
 
     /**
-     * Rejects those of the first {@code most} requests that do not fit the heap. Returns how many
-     * remain.
+     * Rejects those of the first {@code most} requests that are not valid or do not fit the heap.
+     * Returns how many remain.
      */
-    private int refuseAboveQuota(int most) {
+    private int admit(int most) {
         long pending = proposals.growth();
         int left = 0;
         for (int i = 0; i < most; i++) {
-            Request request = queue.request(i);
-            long growth = quota.growth(innerOf(request), pending);
+            Request request = innerOf(queue.request(i));
+            long id = queue.request(i).id();
+            Growth needed = Growth.NONE;
+            if (request instanceof Command command) {
+                Assessment assessment =
+                        context.state.machine().assess(ByteBuffer.wrap(command.command()), quota.isOverfull());
+                Refusal refusal = refusalOf(command, assessment);
+                if (refusal != null) {
+                    context.refuse(queue.origin(i), id, refusal);
+                    continue;
+                }
+                needed = assessment.growth();
+            }
+            long growth = quota.growth(request, needed, pending);
             if (growth < 0) {
-                context.respond(
-                        queue.origin(i), quota.refusal(growth, innerOf(request)).of(request.id(), quota.takenBytes()));
+                context.respond(queue.origin(i), quota.refusal(growth, request, needed).of(id, quota.takenBytes()));
                 continue;
             }
             pending += growth;
@@ -260,6 +267,16 @@ final class CommandHandler {
         queue.remove(left, most);
         quota.beforeBatch(this, pending);
         return left;
+    }
+
+    private @Nullable Refusal refusalOf(Command command, Assessment assessment) {
+        String why = assessment.refusal();
+        if (why != null) {
+            return Refusal.notDone(Reason.MALFORMED, why);
+        }
+        // A replica of an older release could not apply the command, and would stop.
+        int level = levelOf(command, assessment.level());
+        return level > context.state.level() ? Refusal.aboveLevel(level, context.state.level()) : null;
     }
 
     /** Proposes the first {@code most} requests. Returns how many of them leave the queue. */

@@ -92,14 +92,20 @@ final class Envelope {
 
     /** Returns an entry without session, around a copy of the body. */
     static byte[] of(byte kind, long logNanos, long wallMillis, byte[] body) {
-        return ByteBuffer.allocate(HEADER_BYTES + body.length)
-                .put(VERSION)
-                .put(kind)
-                .putLong(logNanos)
-                .putLong(wallMillis)
-                .position(HEADER_BYTES)
-                .put(body)
-                .array();
+        byte[] envelope = new byte[HEADER_BYTES + body.length];
+        envelope[0] = VERSION;
+        envelope[1] = kind;
+        put(envelope, LOG_TIME, logNanos);
+        put(envelope, WALL_TIME, wallMillis);
+        System.arraycopy(body, 0, envelope, HEADER_BYTES, body.length);
+        return envelope;
+    }
+
+    /** A buffer around each entry would take a sixth as much heap as a usual entry. */
+    private static void put(byte[] envelope, int at, long value) {
+        for (int i = 0; i < Long.BYTES; i++) {
+            envelope[at + i] = (byte) (value >>> (Long.SIZE - Byte.SIZE * (i + 1)));
+        }
     }
 
     /** Returns an entry of a node as one of this user. */
@@ -129,10 +135,9 @@ final class Envelope {
 
     /** Sets the session and the sequence of an entry that is not shared yet. Returns the entry. */
     static byte[] name(byte[] envelope, long session, long sequence, long ackedBelow) {
-        ByteBuffer.wrap(envelope)
-                .putLong(SESSION, session)
-                .putLong(SEQUENCE, sequence)
-                .putLong(ACKED_BELOW, ackedBelow);
+        put(envelope, SESSION, session);
+        put(envelope, SEQUENCE, sequence);
+        put(envelope, ACKED_BELOW, ackedBelow);
         return envelope;
     }
 

@@ -90,6 +90,18 @@ final class GroupSnapshot {
                         .put(part)
                         .array();
             }
+
+            @Override
+            public void writeTo(Sink sink) {
+                ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+                for (; section < sections.length; section++) {
+                    (section < 0 ? first : sections[section]).writeTo((part, bytes) -> {
+                        sink.write(length.putInt(0, bytes).array(), Integer.BYTES);
+                        sink.write(part, bytes);
+                    });
+                    sink.write(length.putInt(0, 0).array(), Integer.BYTES);
+                }
+            }
         };
     }
 

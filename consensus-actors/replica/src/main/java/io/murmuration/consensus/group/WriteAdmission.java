@@ -169,10 +169,10 @@ final class WriteAdmission {
      *
      * @param pending growth by requests that are proposed and not applied yet
      */
-    long growth(Request request, long pending) {
+    long growth(Request request, Growth ofCommand, long pending) {
         // Only the leader may go by the size of a heap, and only before the entry is logged.
         // Replicas that each went by their own heap while applying it would diverge.
-        Growth most = growthOf(request);
+        Growth most = growthOf(request, ofCommand);
         long answer = request instanceof Command command && command.session() != 0 ? most.answerBytes() : 0;
         reserves.applied(context.state.index());
         if (most.bytes() > 0 && !hasRoom(most, pending)) {
@@ -185,12 +185,12 @@ final class WriteAdmission {
         return most.bytes() + answer;
     }
 
-    private Growth growthOf(Request request) {
+    private Growth growthOf(Request request, Growth ofCommand) {
         if (request instanceof OpenSession open && !sessions().isOpen(open.session())) {
             return Growth.of(SESSION_BYTES, open.lease() ? Reserve.LEASES : Reserve.SESSIONS);
         }
         return request instanceof Command command && !isRepeated(command)
-                ? footprint().growth(ByteBuffer.wrap(command.command()), isOverfull())
+                ? ofCommand
                 : Growth.NONE;
     }
 
@@ -198,7 +198,7 @@ final class WriteAdmission {
      * Returns whether the state is far above its limit, because it was written with a larger heap.
      * A former value that is still in use then leaves no room for a new one.
      */
-    private boolean isOverfull() {
+    boolean isOverfull() {
         long beyond = footprint().takenBytes() - heldBytes;
         return beyond > 0 && beyond - coveredBytes() > heldBytes / ANSWER_PART;
     }
@@ -322,11 +322,11 @@ final class WriteAdmission {
      *
      * @param why what {@link #growth} has returned for it
      */
-    Refusal refusal(long why, Request request) {
+    Refusal refusal(long why, Request request, Growth ofCommand) {
         if (why != NONE) {
             return why == NONE_YET ? Refusal.OVERLOADED : ANSWERS_FULL;
         }
-        Reserve reserve = growthOf(request).reserve();
+        Reserve reserve = growthOf(request, ofCommand).reserve();
         return full(
                 reserve == Reserve.NONE
                         ? "the rest is reserved for locks, jobs and consumers"

@@ -131,11 +131,7 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
             return log;
         }
         try (SnapshotWriter writer = log.snapshots.begin(meta)) {
-            for (byte[] part = initialSnapshot.content().next();
-                    part != null;
-                    part = initialSnapshot.content().next()) {
-                writer.write(part);
-            }
+            initialSnapshot.content().writeTo(writer::write);
             writer.finish();
             HardState state = new HardState(meta.term(), 0, meta.index());
             log.append(new StorageAppend(state, List.of(), meta, List.of(), true));

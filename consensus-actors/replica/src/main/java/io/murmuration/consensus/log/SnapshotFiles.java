@@ -87,9 +87,7 @@ public final class SnapshotFiles {
         }
         deferred = null;
         try (SnapshotWriter writer = begin(meta)) {
-            for (byte[] part = next.content.next(); part != null; part = next.content.next()) {
-                writer.write(part);
-            }
+            next.content.writeTo(writer::write);
             writer.finish();
         }
     }

@@ -41,11 +41,16 @@ public final class SnapshotWriter implements AutoCloseable {
 
     /** Writes the next part. */
     public void write(byte[] bytes) {
+        write(bytes, bytes.length);
+    }
+
+    /** Writes the first bytes of an array as the next part. */
+    public void write(byte[] bytes, int length) {
         check();
         int done = 0;
         try {
-            while (done < bytes.length) {
-                int now = Math.min(bytes.length - done, chunk.length - inChunk);
+            while (done < length) {
+                int now = Math.min(length - done, chunk.length - inChunk);
                 System.arraycopy(bytes, done, chunk, inChunk, now);
                 inChunk += now;
                 done += now;
@@ -56,7 +61,7 @@ public final class SnapshotWriter implements AutoCloseable {
         } catch (IOException e) {
             throw failed(e);
         }
-        writtenBytes += bytes.length;
+        writtenBytes += length;
     }
 
     /** Makes the snapshot durable and, atomically, available to readers. */

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.log;
 
+import java.util.concurrent.Semaphore;
 import io.murmuration.consensus.api.Histogram;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.DiskSpace;
@@ -53,7 +54,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private static final long AVERAGED = 8;
 
     /** Larger writes are left to the log's thread, so that the caller can continue. */
-    private static final long HERE_BYTES_MAX = 4 << 10;
+    private static final long HERE_BYTES_MAX = Long.getLong("here", 32 << 10);
 
     private record Queued(StorageAppend append, long bytes, long takenNanos) {}
 
@@ -71,7 +72,6 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private long turnedAway;
     private boolean closing;
     private boolean writing;
-    private boolean preparing = true;
     private @Nullable LogException failure;
 
     /** Appends that the log has accepted, and for which the disk had no space. */
@@ -79,6 +79,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
 
     private boolean retrying;
     private volatile DiskSpace space = DiskSpace.UNLIMITED;
+
+    /** Wakes the thread that prepares segments. An append must not, so it is not the monitor. */
+    private final Semaphore preparations = new Semaphore(1);
 
     private final Object statsMonitor = new Object();
     private final Histogram.Counter appendToSync = new Histogram.Counter();
@@ -249,6 +252,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
             closing = true;
             monitor.notifyAll();
         }
+        wakePreparer();
         writer.await();
         preparer.await();
         log.close();
@@ -388,7 +392,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
                 space = log.prepareNext();
                 synchronized (monitor) {
                     retrying = true;
-                    monitor.notifyAll();
+                    if (!unsynced.isEmpty()) {
+                        monitor.notifyAll();
+                    }
                 }
             }
         } catch (LogException e) {
@@ -399,17 +405,16 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     }
 
     private boolean awaitPreparation() {
+        preparations.acquireUninterruptibly();
+        preparations.drainPermits();
         synchronized (monitor) {
-            awaitUnless(() -> preparing);
-            preparing = false;
             return !closing && failure == null;
         }
     }
 
     private void wakePreparer() {
-        synchronized (monitor) {
-            preparing = true;
-            monitor.notifyAll();
+        if (preparations.availablePermits() == 0) {
+            preparations.release();
         }
     }
 
@@ -436,6 +441,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
             queuedBytes = 0;
             monitor.notifyAll();
         }
+        wakePreparer();
         listener.failed(reason);
     }
 

@@ -90,6 +90,17 @@ public interface StateMachine {
     }
 
     /**
+     * Returns what {@link #refuse}, {@link #levelOf} and {@link HeapEstimate#growth} do. A state
+     * machine can parse the command once for the three.
+     */
+    default Assessment assess(ByteBuffer command, boolean overfull) {
+        String why = refuse(command.duplicate());
+        return why != null
+                ? Assessment.refused(why)
+                : new Assessment(null, levelOf(command.duplicate()), footprint().growth(command, overfull));
+    }
+
+    /**
      * Returns for how long a caller may rely on what this command grants, now or after it has
      * waited. The leader asks before it proposes each command, so the answer for an ordinary one
      * allocates nothing. Unreadable commands grant nothing.

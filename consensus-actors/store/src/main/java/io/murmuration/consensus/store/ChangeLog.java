@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.WatchEvent.Change;
@@ -285,6 +286,14 @@ final class ChangeLog {
                 throw new IllegalStateException("the history lacks what revision " + revision() + " has made");
             }
             return made;
+        }
+
+        /** Writes what {@link #made} returns. Most of a snapshot is this, so it saves the copy. */
+        void writeMade(Output out) {
+            long next = place + block().distanceToNext(at);
+            if (!isPut() || next == place || next >= end || !block(next).writeReplaced(change(next), out)) {
+                out.entry(made());
+            }
         }
 
         /** Returns the entry that it replaced; null if the key did not exist. */

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import java.lang.invoke.MethodHandles;
@@ -199,6 +200,25 @@ final class HistoryBlock {
                         revision,
                         bytes.getLong(at + REPLACED_VERSION),
                         bytes.getLong(at + REPLACED_SESSION));
+    }
+
+    /** Writes the entry that it replaced, if this block has its bytes. Returns whether it has. */
+    boolean writeReplaced(int change, Output out) {
+        if (replacedRevision(change) == 0 || refers(change)) {
+            return false;
+        }
+        int at = start(change);
+        int keyBytes = keyBytes(change);
+        int valueBytes = replacedValueBytes(change);
+        out.u2(keyBytes)
+                .bytes(bytes.array(), at + KEY, keyBytes)
+                .i8(bytes.getLong(at + REPLACED_CREATION))
+                .i8(bytes.getLong(at + REPLACED_REVISION))
+                .i8(bytes.getLong(at + REPLACED_VERSION))
+                .i8(bytes.getLong(at + REPLACED_SESSION))
+                .i4(valueBytes)
+                .bytes(bytes.array(), at + KEY + keyBytes, valueBytes);
+        return true;
     }
 
     private Bytes replacedValue(int change) {

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.security.internal.Fingerprint;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
@@ -355,6 +356,14 @@ final class KeySpace implements History {
         return head != null && head.isLive() ? head : null;
     }
 
+    /** Does the same without a session, for a value as {@link Version#pack} takes it. */
+    void put(Bytes key, byte[] source, int valueAt, int valueBytes) {
+        Version now = new Version(get(key), revision + 1, Version.pack(key, source, valueAt, valueBytes));
+        countChangeAt(now.modRevision);
+        record(key, now, keys.get(key));
+        changed(key, Fingerprint.of(source, valueAt, valueBytes), now);
+    }
+
     /** Returns the entry that {@link #put} would make. */
     KeyValue entryAfterPut(Bytes key, Bytes value, long session) {
         return entryAfterPut(keys.get(key), key, value, session);
@@ -381,27 +390,39 @@ final class KeySpace implements History {
     }
 
     private void change(KeyValue now, @Nullable Version head) {
-        effort += CHANGE;
-        record(now, head);
-        changing = true;
-        mix(now.key().fingerprint());
-        mix(now.value().fingerprint());
-        mix(now.modRevision());
-        mix(now.version());
-        mix(now.session());
+        changed(now.key(), now.value().fingerprint(), record(now, head));
     }
 
-    /** Adds a change of a key, whose newest version was {@code head}. */
-    private void record(KeyValue entry, @Nullable Version head) {
-        Version before = head != null && head.isLive() ? head : null;
-        changesOfRevision = entry.modRevision() == recordedRevision ? changesOfRevision + 1 : 1;
-        recordedRevision = entry.modRevision();
+    private void changed(Bytes key, long valueFingerprint, Version now) {
+        effort += CHANGE;
+        changing = true;
+        mix(key.fingerprint());
+        mix(valueFingerprint);
+        mix(now.modRevision);
+        mix(now.version);
+        mix(now.session);
+    }
+
+    private void countChangeAt(long at) {
+        changesOfRevision = at == recordedRevision ? changesOfRevision + 1 : 1;
+        recordedRevision = at;
+    }
+
+    /** Adds a change of a key, whose newest version was {@code head}. Returns the new version. */
+    private Version record(KeyValue entry, @Nullable Version head) {
+        countChangeAt(entry.modRevision());
         // The newest revision is always kept, so a large deletion must not copy what it deletes.
         boolean isLarge = changesOfRevision > COPIED_CHANGES || entry.key().size() > COPIED_KEY_BYTES;
-        Version now = before != null && entry.version() == 0 && isLarge
-                ? before.sharedDeletion(entry.modRevision())
+        Version now = head != null && head.isLive() && entry.version() == 0 && isLarge
+                ? head.sharedDeletion(entry.modRevision())
                 : Version.of(entry);
-        place(entry.key(), now, before);
+        record(entry.key(), now, head);
+        return now;
+    }
+
+    private void record(Bytes key, Version now, @Nullable Version head) {
+        Version before = head != null && head.isLive() ? head : null;
+        place(key, now, before);
         packedHistoryBytes += log.append(now, head);
         historyBytes += CHANGE_BYTES + (now.isLive() ? 0 : now.sizeBytes()) + (before == null ? 0 : before.sizeBytes());
     }

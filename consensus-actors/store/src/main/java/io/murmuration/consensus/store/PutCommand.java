@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import java.util.Arrays;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
@@ -13,14 +14,15 @@ import io.murmuration.consensus.machine.Growth;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sets one key. The most frequent command: its value is copied only when it is applied. */
+/** Sets one key. The most frequent command: its value is copied once, when it is applied. */
 final class PutCommand implements StoreCommand {
 
     private final Store store;
     private final boolean wantPrevious;
     private final long session;
     private final Bytes key;
-    private final Input value;
+    private final byte[] source;
+    private final int valueAt;
     private final int valueBytes;
 
     PutCommand(Input in, Store store) {
@@ -28,8 +30,9 @@ final class PutCommand implements StoreCommand {
         wantPrevious = in.flag();
         session = in.i8();
         key = in.key();
-        value = in.fork();
         valueBytes = in.skipValue();
+        source = in.array();
+        valueAt = in.position() - valueBytes;
         in.end();
         TxnValidation.checkWritable(key);
     }
@@ -74,7 +77,16 @@ final class PutCommand implements StoreCommand {
 
     @Override
     public void apply(Applied at, Output answer) {
-        List<Op> put = List.of(new Op.Put(key, value.fork().value(), session, wantPrevious));
+        if (session == 0 && !wantPrevious && valueBytes <= Version.PART_BYTES) {
+            // Of all checks of a transaction, only the quota can reject such a put.
+            KeySpace keys = store.keys();
+            Transaction.checkQuota(Transaction.growthOf(keys.get(key), key, valueBytes), keys);
+            keys.put(key, source, valueAt, valueBytes);
+            Transaction.writePut(key, null, answer.flag(true).i4(1));
+            return;
+        }
+        Bytes value = Bytes.wrap(Arrays.copyOfRange(source, valueAt, valueAt + valueBytes));
+        List<Op> put = List.of(new Op.Put(key, value, session, wantPrevious));
         store.quiet().checkBindings(at, put);
         Transaction.run(true, put, store.recipeKeys(), answer);
     }

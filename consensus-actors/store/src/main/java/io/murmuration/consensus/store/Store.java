@@ -1,5 +1,7 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.machine.Assessment;
+import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
@@ -83,6 +85,11 @@ public final class Store implements StateMachine, History {
 
     private final SessionView sessions;
     private final StoreFootprint footprint;
+
+    /** Buffers for responses. */
+    private final Output ofCommand = new Output(64);
+
+    private final Output ofQuery = new Output(64);
     private KeySpace keys;
     private LockTable locks;
     private QueueTable queues;
@@ -193,6 +200,7 @@ public final class Store implements StateMachine, History {
     @Override
     public byte[] apply(Applied at, ByteBuffer bytes) {
         return StoreFormat.answer(
+ ofCommand,
                 answer -> {
                     StoreCommand command = read(bytes);
                     Caller caller = at.caller();
@@ -212,7 +220,7 @@ public final class Store implements StateMachine, History {
     }
 
     byte[] query(ByteBuffer query, Sight sight) {
-        return StoreFormat.answer(answer -> readQuery(query, sight).answer().accept(answer), keys::revision);
+        return StoreFormat.answer(ofQuery, answer -> readQuery(query, sight).answer().accept(answer), keys::revision);
     }
 
     @Override
@@ -343,6 +351,17 @@ public final class Store implements StateMachine, History {
         } catch (CoordinationException refused) {
             return String.valueOf(refused.getMessage());
         }
+    }
+
+    @Override
+    public Assessment assess(ByteBuffer bytes, boolean overfull) {
+        StoreCommand command;
+        try {
+            command = read(bytes);
+        } catch (CoordinationException refused) {
+            return Assessment.refused(String.valueOf(refused.getMessage()));
+        }
+        return new Assessment(null, command.level(), StoreFootprint.growthOf(command, overfull));
     }
 
     @Override

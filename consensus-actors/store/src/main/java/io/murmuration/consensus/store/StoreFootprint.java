@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
@@ -55,7 +56,15 @@ final class StoreFootprint implements HeapEstimate {
     @Override
     public Growth growth(ByteBuffer command, boolean overfull) {
         try {
-            return store.read(command).growth(overfull);
+            return growthOf(store.read(command), overfull);
+        } catch (CoordinationException unreadable) {
+            return Growth.NONE;
+        }
+    }
+
+    static Growth growthOf(StoreCommand command, boolean overfull) {
+        try {
+            return command.growth(overfull);
         } catch (CoordinationException refused) {
             return Growth.NONE; // it is rejected when it is applied, and changes nothing
         }

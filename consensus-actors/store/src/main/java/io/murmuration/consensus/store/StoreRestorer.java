@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.security.internal.Fingerprint;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyValue;
@@ -46,8 +47,8 @@ final class StoreRestorer implements IncrementalTask<KeySpace> {
         return partial == null ? 0 : partial.heapBytes() + partial.packedHistoryBytes();
     }
 
-    static long mix(long fingerprint, Bytes record) {
-        return 31 * fingerprint + record.fingerprint();
+    static long mix(long fingerprint, long ofRecord) {
+        return 31 * fingerprint + ofRecord;
     }
 
     @Override
@@ -146,7 +147,7 @@ final class StoreRestorer implements IncrementalTask<KeySpace> {
             throw CoordinationException.refused(Reason.MALFORMED, "it has a record of " + length + " bytes");
         }
         byte[] record = nextBytes(length);
-        fingerprint = mix(fingerprint, Bytes.wrap(record));
+        fingerprint = mix(fingerprint, Fingerprint.of(record, 0, record.length));
         return record;
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import io.murmuration.security.internal.Fingerprint;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.Output;
@@ -41,10 +42,10 @@ final class StoreSnapshot implements Chunks {
     private final KeySpace.Frozen frozen;
     private final RecoveryOffsets ahead;
     private final Output out = new Output(4 << 10);
-    private final Output scratch = new Output(4 << 10);
     private Part part = Part.HEADER;
     private Bytes from = Bytes.EMPTY;
     private long fingerprint;
+    private int recordAt;
 
     StoreSnapshot(KeySpace.Frozen frozen, RecoveryOffsets ahead) {
         this.frozen = frozen;
@@ -53,11 +54,24 @@ final class StoreSnapshot implements Chunks {
 
     @Override
     public byte @Nullable [] next() {
+        int length = fill();
+        return length == 0 ? null : out.takeFirst(length);
+    }
+
+    @Override
+    public void writeTo(Sink sink) {
+        for (int length = fill(); length > 0; length = fill()) {
+            sink.write(out.array(), length);
+            out.dropFirst(length);
+        }
+    }
+
+    /** Writes records until the next chunk is complete, and returns its length. */
+    private int fill() {
         while (part != Part.NONE && !isFull()) {
             writeMore();
         }
-        int length = Math.min(CHUNK_BYTES, out.size());
-        return length == 0 ? null : out.takeFirst(length);
+        return Math.min(CHUNK_BYTES, out.size());
     }
 
     private boolean isFull() {
@@ -104,7 +118,7 @@ final class StoreSnapshot implements Chunks {
     }
 
     private void writeHeader() {
-        scratch.u1(HEADER)
+        beginRecord(HEADER)
                 .u1(FORM_VERSION)
                 .i8(frozen.bounds().quotaBytes())
                 .i8(frozen.bounds().historyBytes())
@@ -117,13 +131,13 @@ final class StoreSnapshot implements Chunks {
     private void writeNumbering() {
         Numbering numbering = ahead.numbering(frozen.numbering(), frozen.revision());
         if (numbering.isStored()) {
-            scratch.u1(NUMBERING).i8(numbering.start()).i8(numbering.item());
+            beginRecord(NUMBERING).i8(numbering.start()).i8(numbering.item());
             endRecord();
         }
     }
 
     private boolean writeCounter(Counter counter) {
-        scratch.u1(COUNTER).key(counter.prefix()).i8(ahead.number(counter.next()));
+        beginRecord(COUNTER).key(counter.prefix()).i8(ahead.number(counter.next()));
         endRecord();
         return continueAfter(counter);
     }
@@ -142,9 +156,9 @@ final class StoreSnapshot implements Chunks {
 
     private void write(int tag, Version version) {
         if (ahead.equals(RecoveryOffsets.NONE)) {
-            version.write(scratch.u1(tag), true);
+            version.write(beginRecord(tag), true);
         } else {
-            scratch.u1(tag).entry(ahead.entry(version.entry()));
+            beginRecord(tag).entry(ahead.entry(version.entry()));
         }
         endRecord();
     }
@@ -159,21 +173,32 @@ final class StoreSnapshot implements Chunks {
 
     private void writeChange(ChangeLog.View change) {
         KeyValue older = change.replacedRevision() >= frozen.oldest() ? null : change.replaced();
-        scratch.u1(CHANGE).entry(ahead.entry(change.made())).flag(older != null);
+        beginRecord(CHANGE);
+        if (ahead.equals(RecoveryOffsets.NONE)) {
+            change.writeMade(out);
+        } else {
+            out.entry(ahead.entry(change.made()));
+        }
+        out.flag(older != null);
         if (older != null) {
-            scratch.entry(ahead.entry(older));
+            out.entry(ahead.entry(older));
         }
         endRecord();
     }
 
     private void writeEnd() {
-        scratch.u1(END).i8(fingerprint);
+        beginRecord(END).i8(fingerprint);
         endRecord();
     }
 
     private void endRecord() {
-        Bytes record = Bytes.wrap(scratch.takeFirst(scratch.size()));
-        fingerprint = StoreRestorer.mix(fingerprint, record);
-        out.value(record);
+        int length = out.size() - recordAt;
+        out.setI4(recordAt - Integer.BYTES, length);
+        fingerprint = StoreRestorer.mix(fingerprint, Fingerprint.of(out.array(), recordAt, length));
+    }
+
+    private Output beginRecord(int tag) {
+        recordAt = out.i4(0).size();
+        return out.u1(tag);
     }
 }

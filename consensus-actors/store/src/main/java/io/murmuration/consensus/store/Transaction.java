@@ -96,12 +96,16 @@ final class Transaction {
     private void checkPut(Op.Put put) {
         Version before = keys.get(put.key());
         checkSession(put.session(), before != null && before.session == put.session());
-        growth += Growth.OVERHEAD_BYTES + put.key().size() + put.value().size();
-        growth -= before == null ? 0 : before.sizeBytes();
+        growth += growthOf(before, put.key(), put.value().size());
         answerBytes += put.key().size();
         if (put.wantPrevious() && before != null) {
             answerBytes += before.sizeBytes();
         }
+    }
+
+    /** Returns by how much a put raises what the quota counts. */
+    static long growthOf(@Nullable Version before, Bytes key, int valueBytes) {
+        return Growth.OVERHEAD_BYTES + key.size() + valueBytes - (before == null ? 0 : before.sizeBytes());
     }
 
     private void checkSequential(Op.PutSequential put) {
@@ -181,7 +185,7 @@ final class Transaction {
         }
     }
 
-    private static void writePut(Bytes key, @Nullable Version before, Output out) {
+    static void writePut(Bytes key, @Nullable Version before, Output out) {
         out.u1(Input.PUT).key(key).flag(before != null);
         if (before != null) {
             before.write(out, true);

@@ -29,8 +29,14 @@ final class TxnValidation {
     /** @throws CoordinationException if the transaction is invalid */
     static void check(Txn txn) {
         checkForm(txn);
-        txn.then().forEach(TxnValidation::checkNotReserved);
-        txn.otherwise().forEach(TxnValidation::checkNotReserved);
+        checkNotReserved(txn.then());
+        checkNotReserved(txn.otherwise());
+    }
+
+    private static void checkNotReserved(List<Op> ops) {
+        for (int i = 0; i < ops.size(); i++) {
+            checkNotReserved(ops.get(i));
+        }
     }
 
     /**
@@ -97,7 +103,8 @@ final class TxnValidation {
 
     private static void checkForm(Txn txn) {
         checkCount(txn.guards().size(), Limits.GUARDS, "guards");
-        for (Compare guard : txn.guards()) {
+        for (int i = 0; i < txn.guards().size(); i++) {
+            Compare guard = txn.guards().get(i);
             check(guard.range());
             checkValue(guard.value());
             checkTarget(guard);
@@ -117,8 +124,8 @@ final class TxnValidation {
 
     private static void check(List<Op> ops) {
         checkCount(ops.size(), Limits.OPS, "operations");
-        for (Op op : ops) {
-            check(op);
+        for (int i = 0; i < ops.size(); i++) {
+            check(ops.get(i));
         }
         if (ops.size() > 1) {
             checkOneChangePerKey(ops);
@@ -215,7 +222,9 @@ final class TxnValidation {
     }
 
     private static void checkForm(Bytes key, int max, String what) {
-        Input.check(!key.isEmpty(), what + " is empty");
+        if (key.isEmpty()) {
+            throw CoordinationException.refused(Reason.MALFORMED, what + " is empty");
+        }
         checkSize(key, max, what);
     }
 

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import org.jspecify.annotations.Nullable;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.Output;
@@ -20,7 +21,7 @@ sealed class Version implements Tree.Keyed {
      * A larger value is kept in parts of this size. Collectors that divide the heap into regions
      * give a large array whole regions, which can be twice its size.
      */
-    private static final int PART_BYTES = 32 << 10;
+    static final int PART_BYTES = 32 << 10;
 
     /** The heap that a {@link #sharedDeletion} takes. */
     static final long SHARED_BYTES = 64;
@@ -47,6 +48,31 @@ sealed class Version implements Tree.Keyed {
         ByteBuffer packed = ByteBuffer.wrap(bytes).putShort((short) entry.key().size());
         entry.key().writeTo(packed);
         inline.writeTo(packed);
+    }
+
+    /**
+     * Creates a version without a session, from what {@link #pack} has returned.
+     *
+     * @param before the version that it replaces; null if the key does not exist
+     */
+    Version(@Nullable Version before, long revision, byte[] packed) {
+        createRevision = before == null ? revision : before.createRevision;
+        modRevision = revision;
+        version = before == null ? 1 : before.version + 1;
+        session = 0;
+        bytes = packed;
+    }
+
+    /** Returns a key with a value that is a part of an array, of at most {@link #PART_BYTES}. */
+    static byte[] pack(Bytes key, byte[] source, int valueAt, int valueBytes) {
+        byte[] packed = new byte[KEY + key.size() + valueBytes];
+        packed[0] = (byte) (key.size() >>> 8);
+        packed[1] = (byte) key.size();
+        for (int i = 0; i < key.size(); i++) {
+            packed[KEY + i] = key.at(i);
+        }
+        System.arraycopy(source, valueAt, packed, KEY + key.size(), valueBytes);
+        return packed;
     }
 
     private Version(Version deleted, long revision) {

@@ -1,5 +1,6 @@
 package io.murmuration.lab.stack;
 
+import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.machine.Access;
 import io.murmuration.consensus.machine.Applied;
 import io.murmuration.consensus.machine.Chunks;
@@ -94,6 +95,11 @@ final class ObservedStore implements StateMachine {
     @Override
     public @Nullable String refuse(ByteBuffer command) {
         return store.refuse(command);
+    }
+
+    @Override
+    public Assessment assess(ByteBuffer command, boolean overfull) {
+        return store.assess(command, overfull);
     }
 
     @Override

@@ -108,9 +108,7 @@ final class SnapshotActor extends AbstractBehavior<SnapshotActor.Command> {
 
     private void write(SnapshotMeta meta, Chunks content) {
         try (SnapshotWriter writer = files.begin(meta)) {
-            for (byte[] part = content.next(); part != null; part = content.next()) {
-                writer.write(part);
-            }
+            content.writeTo(writer::write);
             writer.finish();
         }
     }
