@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import io.murmuration.consensus.command.StoreFormat;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Children;
@@ -186,12 +187,16 @@ public final class Kv {
 
     /** Sets a key; returns the revision. */
     public CompletionStage<Long> put(Bytes key, Bytes value) {
-        return commit(Txn.of(new Op.Put(key, value, 0, false))).thenApply(TxnResult::revision);
+        return put(new Op.Put(key, value, 0, false));
     }
 
     /** Sets a key that is deleted when the session ends; returns the revision. */
     public CompletionStage<Long> put(Bytes key, Bytes value, Session session) {
-        return commit(Txn.of(new Op.Put(key, value, session.id(), false))).thenApply(TxnResult::revision);
+        return put(new Op.Put(key, value, session.id(), false));
+    }
+
+    private CompletionStage<Long> put(Op.Put put) {
+        return groupClient.command(() -> StoreCodec.encode(Txn.of(put)), answer -> StoreFormat.revisionOf(answer, true));
     }
 
     /**

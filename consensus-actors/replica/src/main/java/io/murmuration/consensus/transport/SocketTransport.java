@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
@@ -47,6 +48,8 @@ public final class SocketTransport implements Transport {
     private @Nullable Slot[] slots = new Slot[16];
     private long serial;
     private boolean open = true;
+    private OwnPort.@Nullable Port ownPort;
+    private OwnPort.@Nullable Client ownClient;
 
     /** A connection and its id, which contains the index of its slot and is never reused. */
     private record Slot(
@@ -115,6 +118,17 @@ public final class SocketTransport implements Transport {
         return transport;
     }
 
+    /** Lets the transport that dials reach the one that listens without a socket. Returns this. */
+    @InternalApi
+    public SocketTransport joinedBy(OwnPort own) {
+        if (server == null) {
+            ownClient = own.client(shared);
+        } else {
+            ownPort = own.port(shared, endpoint);
+        }
+        return this;
+    }
+
     @Override
     public String endpoint() {
         return endpoint;
@@ -135,6 +149,9 @@ public final class SocketTransport implements Transport {
         }
         for (Incoming connection : List.copyOf(incoming)) {
             connection.identify(frame, moved);
+        }
+        if (moved && ownPort != null) {
+            ownPort.cut("this node belongs to another cluster now");
         }
     }
 
@@ -166,6 +183,10 @@ public final class SocketTransport implements Transport {
             return;
         }
         @Nullable Outgoing[] lanes = peers.use(to);
+        // Requests keep their order, so none passes those that wait for a socket to the own port.
+        if (ownClient != null && (lanes == null || areIdle(lanes)) && ownClient.send(to, packet)) {
+            return;
+        }
         if (lanes == null) {
             lanes = new Outgoing[LANES];
             if (!peers.add(to, lanes)) {
@@ -185,6 +206,10 @@ public final class SocketTransport implements Transport {
 
     @Override
     public void answer(long connection, Packet packet) {
+        if (connection < 0 && ownPort != null) {
+            ownPort.answer(connection, packet);
+            return;
+        }
         int place = (int) (connection & ((1 << SLOT_BITS) - 1));
         Slot slot = open && place < slots.length ? slots[place] : null;
         if (slot == null || slot.id != connection) {
@@ -201,7 +226,8 @@ public final class SocketTransport implements Transport {
 
     @Override
     public boolean hasRoomForAnswers() {
-        return shared.answersWaiting.bytes() <= shared.settings.bounds().answerBytes() / 2;
+        long own = ownPort == null ? 0 : ownPort.queuedBytes();
+        return own + shared.answersWaiting.bytes() <= shared.settings.bounds().answerBytes() / 2;
     }
 
     @Override
@@ -248,6 +274,11 @@ public final class SocketTransport implements Transport {
             return;
         }
         open = false;
+        if (ownPort != null) {
+            ownPort.close();
+        } else if (ownClient != null) {
+            ownClient.close();
+        }
         if (server != null) {
             SocketShared.closeQuietly(server);
         }

@@ -38,6 +38,12 @@ final class TestTransport implements AutoCloseable {
         endpoint = transport.endpoint();
     }
 
+    /** Opens one of the two transports of a node. */
+    TestTransport(SocketSettings settings, OwnPort own, boolean listens) {
+        transport = ask(() -> (listens ? SocketTransport.open(settings, receiver()) : SocketTransport.dialling(settings, receiver())).joinedBy(own));
+        endpoint = transport.endpoint();
+    }
+
     private Transport.Receiver receiver() {
         return new Transport.Receiver() {
             @Override

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.transport.OwnPort;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Premises;
@@ -37,7 +38,11 @@ import java.util.stream.Stream;
  * The directory and the transports of the settings. Transports are opened on the thread of the
  * actor that owns them, which belongs to an {@link EventLoop}.
  */
-public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings settings) implements Premises {
+public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings settings, OwnPort own) implements Premises {
+
+    public LocalEnvironment(ActorSystem<?> system, CoordinationSettings settings) {
+        this(system, settings, new OwnPort());
+    }
 
     @Override
     public NodeDirectory directory() {
@@ -170,12 +175,12 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
             return artery(receiver);
         }
         Membership.get(system).storeListensAt(network.binding());
-        return SocketTransport.open(sockets().at(network.binding()), receiver);
+        return SocketTransport.open(sockets().at(network.binding()), receiver).joinedBy(own);
     }
 
     @Override
     public Transport dialling(Executor owner, Transport.Receiver receiver) {
-        return settings.network().artery() ? artery(receiver) : SocketTransport.dialling(sockets(), receiver);
+        return settings.network().artery() ? artery(receiver) : SocketTransport.dialling(sockets(), receiver).joinedBy(own);
     }
 
     private Transport artery(Transport.Receiver receiver) {
