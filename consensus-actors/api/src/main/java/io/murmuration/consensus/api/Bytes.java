@@ -93,17 +93,21 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public int compareTo(Bytes other) {
-        byte[] others = other.bytes;
-        int common = Math.min(bytes.length, others.length);
+        return compareTo(other.bytes, 0, other.bytes.length);
+    }
+
+    /** Compares them with a part of an array, as {@link #compareTo(Bytes)} does. */
+    public int compareTo(byte[] others, int from, int length) {
+        int common = Math.min(bytes.length, length);
         if (common > SHORT_BYTES) {
-            return Arrays.compareUnsigned(bytes, others);
+            return Arrays.compareUnsigned(bytes, 0, bytes.length, others, from, from + length);
         }
         for (int i = 0; i < common; i++) {
-            if (bytes[i] != others[i]) {
-                return (bytes[i] & 0xff) - (others[i] & 0xff);
+            if (bytes[i] != others[from + i]) {
+                return (bytes[i] & 0xff) - (others[from + i] & 0xff);
             }
         }
-        return bytes.length - others.length;
+        return bytes.length - length;
     }
 
     @Override

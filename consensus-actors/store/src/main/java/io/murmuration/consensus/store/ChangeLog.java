@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change has a place: the number of its block times {@value HistoryBlock#CHANGES}, plus its
  * number there. A {@link View} may be read by another thread: it reads only changes that were there
- * when it was taken, and their blocks are not used again.
+ * when it was taken, and their blocks are not used again until it has read them all.
  */
 final class ChangeLog {
 
@@ -31,12 +31,32 @@ final class ChangeLog {
     private final List<HistoryBlock> blocks = new ArrayList<>();
     private long firstBlock = 1; // so that no change is at place 0
     private long start = CHANGES;
-    private long frozenBlocks = 1; // those before this one may be read by another thread
+    private Freeze lastFreeze = new Freeze(1);
+    private long formerFreezes = 1; // the blocks before this one may be read by an earlier view
     private @Nullable HistoryBlock spare;
+
+    /** Shows the changes that are dropped. A full history drops one with every write. */
+    private final View oldest;
 
     /** @param newest the keys as they are now */
     ChangeLog(Newest newest) {
         this.newest = newest;
+        oldest = new View(blocks, firstBlock, start, start, newest);
+    }
+
+    /** Another thread may read the blocks before a number, until it says that it has finished. */
+    private static final class Freeze {
+        final long endBlock;
+        volatile boolean isRead;
+
+        Freeze(long endBlock) {
+            this.endBlock = endBlock;
+        }
+    }
+
+    /** Returns whether another thread may read the first block. */
+    private boolean isFrozen() {
+        return firstBlock < formerFreezes || (firstBlock < lastFreeze.endBlock && !lastFreeze.isRead);
     }
 
     /** Finds the newest version of a key. */
@@ -91,25 +111,25 @@ final class ChangeLog {
 
     /** Drops the changes of the oldest revision, of which there must be several. */
     void dropOldest(Consumer<View> dropped) {
-        View oldest = new View(blocks, firstBlock, start, end(), newest);
+        oldest.begin(firstBlock, start, end());
         oldest.next();
         long revision = oldest.revision();
         do {
             dropped.accept(oldest);
-            if (firstBlock >= frozenBlocks) {
+            if (!isFrozen()) {
                 blocks.get(0).forget(change(start));
             }
             start++;
             if (change(start) == blocks.get(0).size() % CHANGES && blocks.size() > 1) {
                 dropBlock();
-                oldest = new View(blocks, firstBlock, start, end(), newest);
+                oldest.begin(firstBlock, start, end());
             }
         } while (oldest.next() && oldest.revision() == revision);
     }
 
     private void dropBlock() {
         HistoryBlock first = blocks.remove(0);
-        if (firstBlock >= frozenBlocks) {
+        if (!isFrozen()) {
             first.clear();
             spare = first;
         }
@@ -204,17 +224,21 @@ final class ChangeLog {
 
     /** @param then the keys at this moment */
     View freeze(Newest then) {
-        frozenBlocks = firstBlock + blocks.size();
-        return new View(List.copyOf(blocks), firstBlock, start, end(), then);
+        formerFreezes = lastFreeze.isRead ? formerFreezes : lastFreeze.endBlock;
+        lastFreeze = new Freeze(firstBlock + blocks.size());
+        View view = new View(List.copyOf(blocks), firstBlock, start, end(), then);
+        view.freeze = lastFreeze;
+        return view;
     }
 
     /** Changes in order, of which it shows one at a time. Can be read once. */
     static final class View {
 
         private final List<HistoryBlock> blocks;
-        private final long firstBlock;
-        private final long end;
+        private long firstBlock;
+        private long end;
         private final Newest newest;
+        private @Nullable Freeze freeze;
         private long following;
         private @Nullable HistoryBlock current;
         private long place;
@@ -222,10 +246,14 @@ final class ChangeLog {
 
         private View(List<HistoryBlock> blocks, long firstBlock, long start, long end, Newest newest) {
             this.blocks = blocks;
-            this.firstBlock = firstBlock;
-            this.following = start;
-            this.end = end;
             this.newest = newest;
+            begin(firstBlock, start, end);
+        }
+
+        private void begin(long first, long from, long to) {
+            firstBlock = first;
+            following = from;
+            end = to;
         }
 
         private HistoryBlock block(long of) {
@@ -242,6 +270,10 @@ final class ChangeLog {
         /** Shows the next change; returns false if there is none. */
         boolean next() {
             if (following >= end) {
+                if (freeze != null) {
+                    current = null;
+                    freeze.isRead = true;
+                }
                 return false;
             }
             place = following;

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.store;
 
+import java.util.function.LongSupplier;
 import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
@@ -90,6 +91,7 @@ public final class Store implements StateMachine, History {
     private final Output ofCommand = new Output(64);
 
     private final Output ofQuery = new Output(64);
+    private final LongSupplier newestRevision = this::revision;
     private KeySpace keys;
     private LockTable locks;
     private QueueTable queues;
@@ -211,7 +213,7 @@ public final class Store implements StateMachine, History {
                     reliance.applied(command);
                     keys.finish();
                 },
-                keys::revision);
+                newestRevision);
     }
 
     @Override
@@ -220,7 +222,7 @@ public final class Store implements StateMachine, History {
     }
 
     byte[] query(ByteBuffer query, Sight sight) {
-        return StoreFormat.answer(ofQuery, answer -> readQuery(query, sight).answer().accept(answer), keys::revision);
+        return StoreFormat.answer(ofQuery, answer -> readQuery(query, sight).answer().accept(answer), newestRevision);
     }
 
     @Override

@@ -22,8 +22,8 @@ final class Tree<V extends Tree.Keyed> {
         Bytes key();
 
         /** Compares its key with another one, as unsigned bytes. */
-        default int compareKey(byte[] other) {
-            return key().compareTo(Bytes.wrap(other));
+        default int compareKey(Bytes other) {
+            return key().compareTo(other);
         }
     }
 

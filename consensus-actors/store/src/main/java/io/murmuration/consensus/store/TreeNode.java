@@ -108,15 +108,14 @@ final class TreeNode<V extends Tree.Keyed> {
      * Returns the slot of the key in a leaf; if it is absent, -1 minus the slot where it belongs.
      */
     int find(Bytes key) {
-        byte[] sought = key.toArray();
-        if (count == 0 || value(count - 1).compareKey(sought) < 0) {
+        if (count == 0 || value(count - 1).compareKey(key) < 0) {
             return -1 - count; // keys often come in order, and those of a snapshot always
         }
         int low = 0;
         int high = count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = value(middle).compareKey(sought);
+            int order = value(middle).compareKey(key);
             if (order == 0) {
                 return middle;
             } else if (order < 0) {

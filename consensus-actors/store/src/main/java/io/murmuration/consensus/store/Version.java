@@ -120,8 +120,8 @@ sealed class Version implements Tree.Keyed {
     }
 
     @Override
-    public final int compareKey(byte[] other) {
-        return Arrays.compareUnsigned(bytes, KEY, KEY + keyBytes(), other, 0, other.length);
+    public final int compareKey(Bytes other) {
+        return -other.compareTo(bytes, KEY, keyBytes());
     }
 
     /** Returns a copy of the value. */

@@ -53,6 +53,38 @@ class ChangeLogTest {
         assertThat(log.bytes()).isLessThan(300_000 + 10L * valueBytes);
     }
 
+    /** Large values show it, since they leave a block with their change unless it is frozen. */
+    @Test
+    void blocksAreFrozenUntilEveryViewOfThemIsRead() {
+        for (int revision = 1; revision <= 10; revision++) {
+            put(key(1), revision, 100_000);
+        }
+        ChangeLog.View first = log.freeze(new TreeMap<>(keys)::get);
+        long full = log.bytes();
+        log.dropOldest(dropped -> {});
+        log.dropOldest(dropped -> {});
+        assertThat(log.bytes()).isEqualTo(full);
+
+        assertThat(made(first)).hasSize(10);
+        log.dropOldest(dropped -> {});
+        assertThat(log.bytes()).isLessThan(full);
+
+        ChangeLog.View unread = log.freeze(new TreeMap<>(keys)::get);
+        assertThat(made(log.freeze(new TreeMap<>(keys)::get))).hasSize(7);
+        log.dropOldest(dropped -> {});
+        log.dropOldest(dropped -> {});
+        assertThat(made(unread))
+                .isEqualTo(changes.subList(3, 10).stream().map(Change::entry).toList());
+    }
+
+    private static List<KeyValue> made(ChangeLog.View view) {
+        List<KeyValue> made = new ArrayList<>();
+        while (view.next()) {
+            made.add(view.made());
+        }
+        return made;
+    }
+
     @Test
     void aRevisionIsReadWholeEvenIfItSpansBlocks() {
         put(key(0), 1, 10);

@@ -34,6 +34,14 @@ class StoreSnapshotTest {
     }
 
     @Test
+    void aSinkGetsTheSameChunks() {
+        List<byte[]> parts = new ArrayList<>();
+        store.freeze().writeTo((bytes, length) -> parts.add(Arrays.copyOf(bytes, length)));
+
+        assertThat(parts).containsExactlyElementsOf(Stores.drain(store.freeze()));
+    }
+
+    @Test
     void chunksMayBeSplitDifferently() {
         byte[] all = StoreModelTest.joined(Stores.drain(store.freeze()));
         List<byte[]> parts = new ArrayList<>();
