@@ -8,10 +8,13 @@ import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.membership.Surroundings;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -31,7 +34,10 @@ public final class Session implements AutoCloseable {
     private final Duration ttl;
     private final Consumer<ClientActor.Command> client;
     private final LongSupplier clock;
-    private final List<Consumer<SessionState>> listeners = new CopyOnWriteArrayList<>();
+
+    /** How often each was added. Thousands of consumers or parties may share a session. */
+    private final Map<Consumer<SessionState>, Integer> listeners = new LinkedHashMap<>();
+
     private volatile SessionState state = SessionState.CONNECTED;
     private volatile long validUntilNanos;
 
@@ -80,13 +86,17 @@ public final class Session implements AutoCloseable {
      * Calls are made on this node's client thread and must not block there.
      */
     public void listen(Consumer<SessionState> listener) {
-        listeners.add(listener);
+        synchronized (listeners) {
+            listeners.merge(listener, 1, Integer::sum);
+        }
     }
 
     /** Removes a listener. */
     @InternalApi
     public void forget(Consumer<SessionState> listener) {
-        listeners.remove(listener);
+        synchronized (listeners) {
+            listeners.computeIfPresent(listener, (same, times) -> times == 1 ? null : times - 1);
+        }
     }
 
     /** Ends the session now. Completed when everything bound to it is deleted or released. */
@@ -111,6 +121,10 @@ public final class Session implements AutoCloseable {
     @InternalApi
     public void changed(SessionState next) {
         state = next;
-        listeners.forEach(listener -> ListenerCalls.tell(listener, next));
+        List<Consumer<SessionState>> told = new ArrayList<>();
+        synchronized (listeners) {
+            listeners.forEach((listener, times) -> told.addAll(Collections.nCopies(times, listener)));
+        }
+        told.forEach(listener -> ListenerCalls.tell(listener, next));
     }
 }

@@ -6,6 +6,7 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.session.SessionValidity;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -258,9 +259,9 @@ abstract sealed class Call {
         /** Tries within the shortest TTL, which determines the response timeout. */
         private static final int TRIES = 6;
 
-        private final List<ClientSession> sessions;
+        private final Collection<ClientSession> sessions;
 
-        KeepAlive(List<ClientSession> sessions) {
+        KeepAlive(Collection<ClientSession> sessions) {
             super(0, Route.LEADER, 0);
             this.sessions = sessions;
             endless = true;
@@ -318,6 +319,9 @@ abstract sealed class Call {
         /** Whether its start revision is known, so that opening it again skips nothing. */
         boolean anchored;
 
+        /** The last delivered revision with changes. Only these use up the replica's credit. */
+        long changed;
+
         long acknowledged;
         boolean ackDue;
 
@@ -341,7 +345,7 @@ abstract sealed class Call {
 
         @Override
         Request request() {
-            return new Request.OpenWatch(requestId, anchored ? spec.from(delivered + 1) : spec);
+            return new Request.OpenWatch(requestId, anchored ? spec.from(delivered + 1) : spec, null, true);
         }
 
         @Override

@@ -288,7 +288,11 @@ public final class ClientCore {
     /** Handles a response. */
     public void response(String endpoint, Response response, long nowNanos) {
         before(nowNanos);
-        requestRetrier.response(endpoint, response, nowNanos);
+        if (response instanceof Response.Watched watched && !watched.others().isEmpty()) {
+            watched.split(one -> requestRetrier.response(endpoint, one, nowNanos));
+        } else {
+            requestRetrier.response(endpoint, response, nowNanos);
+        }
         requestRetrier.searchLeader(nowNanos);
     }
 
@@ -485,7 +489,7 @@ public final class ClientCore {
             if (call instanceof Call.Watch watch) {
                 watches.refused(watch, why);
             } else if (call instanceof Call.KeepAlive keepAlive) {
-                sessions.keepAliveRejected(keepAlive);
+                sessions.endKeepAlive(keepAlive);
             } else if (session != null && why.message().equals(Failed.OUT_OF_ORDER)) {
                 sessions.overtook((Call.Command) call, session, nowNanos);
             } else if (ended && session != null && sessions.find(session.id) == session) {

@@ -34,6 +34,9 @@ public interface ClientEffects {
     /** A session's state changed. */
     void session(long session, SessionState state);
 
+    /** A response has renewed a session, which is certainly valid until this time. */
+    default void renewed(long session, long validUntilNanos) {}
+
     /** Events of a watch, in order, each revision once. */
     void watched(long watch, List<WatchEvent> events);
 }

@@ -10,8 +10,10 @@ import io.murmuration.consensus.session.SessionOwner;
 import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.session.SessionValidity;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * own. One keep-alive renews all of them. A lost session is removed immediately, so nothing renews
  * it later. Its commands that were sent fail with an unknown outcome. Commands that were not sent
  * fail too, or move to a new session if the lost one was the client's own.
+ *
+ * <p>Only a keep-alive visits all sessions. A response or a tick visits those that it concerns.
  */
 final class Sessions {
 
@@ -28,14 +32,18 @@ final class Sessions {
     private final RequestRetrier requestRetrier;
     private final SplittableRandom random;
     private final IdMap<ClientSession> byId = new IdMap<>();
-    private final List<ClientSession> all = new ArrayList<>();
+    private final Set<ClientSession> all = new LinkedHashSet<>();
     private @Nullable ClientSession own;
     private Call.@Nullable KeepAlive keepAlive;
 
-    /** No session is lost before this time. After renewals it may be too early. */
-    private long earliestEndNanos;
+    /** When each open session is lost, unless it is renewed. */
+    private final SessionTimers ends = new SessionTimers();
 
-    private boolean anyClock;
+    /** When each open session needs a tick. */
+    private final SessionTimers ticks = new SessionTimers();
+
+    /** The sessions that were opened so late that a keep-alive has to confirm them. */
+    private final Set<ClientSession> unconfirmed = new LinkedHashSet<>();
 
     Sessions(ClientSettings settings, ClientEffects effects, RequestRetrier requestRetrier, SplittableRandom random) {
         this.settings = settings;
@@ -185,7 +193,16 @@ final class Sessions {
         SessionValidity clock = session.clock;
         if (clock != null && byId.get(session.id) == session) {
             changeState(session, clock.confirmed(sentNanos, nowNanos), nowNanos);
+            if (clock.state() != SessionState.LOST) {
+                effects.renewed(session.id, clock.validUntil());
+                awaitTick(session, clock);
+            }
         }
+    }
+
+    /** While a keep-alive is under way, no other becomes due. */
+    private void awaitTick(ClientSession session, SessionValidity clock) {
+        ticks.set(session, keepAlive == null ? clock.next() : clock.nextChange());
     }
 
     /**
@@ -199,6 +216,7 @@ final class Sessions {
             return;
         }
         session.opened = answer;
+        unconfirmed.add(session);
         requestRetrier.detach(call);
         requestRetrier.waitForDeadline(call);
         sendKeepAlive(nowNanos);
@@ -213,9 +231,9 @@ final class Sessions {
         session.clock = clock;
         session.opening = null;
         session.opened = null;
-        earliestEndNanos =
-                anyClock && earliestEndNanos - clock.validUntil() < 0 ? earliestEndNanos : clock.validUntil();
-        anyClock = true;
+        unconfirmed.remove(session);
+        ends.set(session, clock.validUntil());
+        awaitTick(session, clock);
         if (opening != null) {
             requestRetrier.remove(opening);
         }
@@ -246,8 +264,6 @@ final class Sessions {
 
     /** Handles the response to a keep-alive: some sessions were renewed, others have ended. */
     void renewed(Call.KeepAlive answered, Response.Renewed answer, long nowNanos) {
-        requestRetrier.remove(answered);
-        keepAlive = null;
         for (long id : answer.renewed()) {
             ClientSession session = byId.get(id);
             Response opened = session == null ? null : session.opened;
@@ -266,12 +282,19 @@ final class Sessions {
                 ended(session, nowNanos);
             }
         }
+        endKeepAlive(answered);
     }
 
-    /** Handles a rejected keep-alive: the next one is sent when it is due. */
-    void keepAliveRejected(Call.KeepAlive refused) {
-        requestRetrier.remove(refused);
+    /** Ends a keep-alive, however it went: the next one is sent when it is due. */
+    void endKeepAlive(Call.KeepAlive over) {
+        requestRetrier.remove(over);
         keepAlive = null;
+        for (ClientSession session : all) {
+            SessionValidity clock = session.clock;
+            if (clock != null) {
+                awaitTick(session, clock);
+            }
+        }
     }
 
     /** Handles a replica's report that a session does not exist. */
@@ -340,6 +363,9 @@ final class Sessions {
     private void forget(ClientSession session) {
         byId.remove(session.id);
         all.remove(session);
+        unconfirmed.remove(session);
+        ends.remove(session);
+        ticks.remove(session);
         if (own == session) {
             own = null;
         }
@@ -414,65 +440,45 @@ final class Sessions {
 
     /** Reports sessions that have expired by now. */
     void check(long nowNanos) {
-        if (anyClock && nowNanos - earliestEndNanos >= 0) {
-            reportExpired(nowNanos);
+        for (ClientSession session = ends.takeDue(nowNanos); session != null; session = ends.takeDue(nowNanos)) {
+            SessionValidity clock = Objects.requireNonNull(session.clock);
+            if (clock.isValid(nowNanos)) {
+                ends.set(session, clock.validUntil());
+            } else {
+                changeState(session, clock.tick(nowNanos), nowNanos);
+                stopUnneededKeepAlive();
+            }
         }
     }
 
-    /** Reports expired sessions, and sends a keep-alive if one is due. */
+    /** Reports sessions that are suspect or have expired, and sends a keep-alive if one is due. */
     void tick(long nowNanos) {
-        reportExpired(nowNanos);
-        for (ClientSession session : all) {
-            SessionValidity clock = session.clock;
-            if (session.opened != null || (clock != null && clock.isKeepAliveDue(nowNanos))) {
+        for (ClientSession session = ticks.takeDue(nowNanos); session != null; session = ticks.takeDue(nowNanos)) {
+            SessionValidity clock = Objects.requireNonNull(session.clock);
+            changeState(session, clock.tick(nowNanos), nowNanos);
+            if (clock.isKeepAliveDue(nowNanos)) {
                 sendKeepAlive(nowNanos);
-                break;
             }
+            if (clock.state() != SessionState.LOST) {
+                awaitTick(session, clock);
+            }
+        }
+        stopUnneededKeepAlive();
+        if (!unconfirmed.isEmpty()) {
+            sendKeepAlive(nowNanos);
         }
     }
 
     /** Returns how long no {@link #tick} is needed. */
     long idleNanos(long nowNanos) {
-        long idle = Long.MAX_VALUE;
-        for (ClientSession session : all) {
-            SessionValidity clock = session.clock;
-            if (session.opened != null) {
-                return 0;
-            } else if (clock != null && clock.state() != SessionState.LOST) {
-                idle = Math.min(idle, clock.next() - nowNanos);
-            }
-        }
-        return idle;
-    }
-
-    private void reportExpired(long nowNanos) {
-        anyClock = false;
-        for (ClientSession session : List.copyOf(all)) {
-            SessionValidity clock = session.clock;
-            if (clock == null) {
-                continue;
-            }
-            changeState(session, clock.tick(nowNanos), nowNanos);
-            if (clock.state() != SessionState.LOST) {
-                boolean sooner = !anyClock || clock.validUntil() - earliestEndNanos < 0;
-                earliestEndNanos = sooner ? clock.validUntil() : earliestEndNanos;
-                anyClock = true;
-            }
-        }
-        stopUnneededKeepAlive();
+        return unconfirmed.isEmpty() ? ticks.idleNanos(nowNanos) : 0;
     }
 
     private void stopUnneededKeepAlive() {
         Call.KeepAlive running = keepAlive;
-        if (running == null) {
-            return;
+        if (running != null && ends.isEmpty() && unconfirmed.isEmpty()) {
+            endKeepAlive(running);
         }
-        for (ClientSession session : all) {
-            if (session.wantsRenewal()) {
-                return;
-            }
-        }
-        keepAliveRejected(running);
     }
 
     private void sendKeepAlive(long nowNanos) {

@@ -74,7 +74,6 @@ final class Watches {
     private void end(Call.Watch watch) {
         requestRetrier.remove(watch);
         byId.remove(watch.id);
-        toAck.remove(watch);
     }
 
     /** Delivers the events that are new. */
@@ -118,6 +117,9 @@ final class Watches {
         }
         watch.anchored = true;
         watch.delivered = revision;
+        if (event instanceof Changed) {
+            watch.changed = revision;
+        }
         return true;
     }
 
@@ -133,8 +135,9 @@ final class Watches {
         if (watch == null || revision <= watch.acknowledged) {
             return;
         }
+        boolean returnsCredit = watch.changed > watch.acknowledged;
         watch.acknowledged = revision;
-        if (!watch.ackDue) {
+        if (returnsCredit && !watch.ackDue) {
             watch.ackDue = true;
             toAck.add(watch);
         }
@@ -163,7 +166,7 @@ final class Watches {
         return !toAck.isEmpty();
     }
 
-    /** Sends the acknowledgements that are due. */
+    /** Sends the acknowledgements that are due. A watch that has ended is at no endpoint. */
     void tick() {
         for (Call.Watch watch : toAck) {
             watch.ackDue = false;

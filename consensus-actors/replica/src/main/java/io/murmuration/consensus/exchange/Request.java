@@ -125,12 +125,18 @@ public sealed interface Request {
      * Opens a watch at any replica; answered by {@link Response.Watched} for each batch of changes.
      *
      * @param caller whose rights count; null = a node. Only set within a replica
+     * @param sharesProgress whether the client reads {@link Response.Watched#others}. Older
+     *     releases ignore it
      */
-    record OpenWatch(long id, WatchSpec spec, @Nullable Caller caller) implements Request {
+    record OpenWatch(long id, WatchSpec spec, @Nullable Caller caller, boolean sharesProgress) implements Request {
 
-        /** A watch of a node. */
+        /** A watch of a node, whose responses concern no other. */
         public OpenWatch(long id, WatchSpec spec) {
-            this(id, spec, null);
+            this(id, spec, null, false);
+        }
+
+        public OpenWatch of(Caller user) {
+            return new OpenWatch(id, spec, user, sharesProgress);
         }
     }
 

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A response of a replica. It has the id of the request. */
 @SuppressWarnings("ArrayRecordComponent") // encoded once by the state machine and passed on, never compared
@@ -65,7 +66,23 @@ public sealed interface Response {
 
     record Sessions(long id, List<SessionState> sessions) implements Response {}
 
-    record Watched(long id, List<WatchEvent> events) implements Response {}
+    /**
+     * Events of a watch.
+     *
+     * @param others further watches of the connection that get the same events
+     */
+    record Watched(long id, List<WatchEvent> events, List<Long> others) implements Response {
+
+        public Watched(long id, List<WatchEvent> events) {
+            this(id, events, List.of());
+        }
+
+        /** Passes a response for each of its watches to {@code receiver}. */
+        public void split(Consumer<Response> receiver) {
+            receiver.accept(new Watched(id, events));
+            others.forEach(other -> receiver.accept(new Watched(other, events)));
+        }
+    }
 
     record Group(long id, GroupStatus status) implements Response {}
 

@@ -55,7 +55,7 @@ final class UserRequests {
         }
         if (request instanceof Request.OpenWatch open) {
             String why = access.refusalOfRead(caller, open.spec().range());
-            return isRefused(origin, as, why, "watch") ? null : new Request.OpenWatch(open.id(), open.spec(), caller);
+            return isRefused(origin, as, why, "watch") ? null : open.of(caller);
         }
         return admitRare(origin, as, access);
     }

@@ -128,8 +128,12 @@ public final class SessionValidity {
 
     /** Returns when the next keep-alive or {@link #tick} is due; the session must not be LOST. */
     public long next() {
-        long change = state == SessionState.SUSPECT ? validUntil() : confirmedNanos + suspectNanos;
-        return nextKeepAlive() - change < 0 ? nextKeepAlive() : change;
+        return nextKeepAlive() - nextChange() < 0 ? nextKeepAlive() : nextChange();
+    }
+
+    /** Returns when the state changes if nothing is confirmed; the session must not be LOST. */
+    public long nextChange() {
+        return state == SessionState.SUSPECT ? validUntil() : confirmedNanos + suspectNanos;
     }
 
     private SessionState become(SessionState next) {

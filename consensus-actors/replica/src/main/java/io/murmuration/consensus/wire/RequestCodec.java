@@ -85,7 +85,7 @@ final class RequestCodec {
             case WireNumbers.CLOSE_SESSION -> new CloseSession(id, in.i8());
             case WireNumbers.DESCRIBE_SESSION -> new DescribeSession(id, in.i8());
             case WireNumbers.LIST_SESSIONS -> new ListSessions(id);
-            case WireNumbers.OPEN_WATCH -> new OpenWatch(id, ValueCodec.readSpec(in));
+            case WireNumbers.OPEN_WATCH -> new OpenWatch(id, ValueCodec.readSpec(in), null, in.hasMore() && in.flag());
             case WireNumbers.CANCEL_WATCH -> new CancelWatch(id);
             case WireNumbers.DESCRIBE_GROUP -> new DescribeGroup(id);
             case WireNumbers.TRANSFER_LEADER -> new TransferLeader(id, in.i8());
@@ -178,6 +178,9 @@ final class RequestCodec {
             out.i8(describe.session());
         } else if (request instanceof OpenWatch open) {
             ValueCodec.write(open.spec(), out);
+            if (open.sharesProgress()) {
+                out.flag(true);
+            }
         } else if (request instanceof TransferLeader transfer) {
             out.i8(transfer.replica());
         } else if (request instanceof AddReplica add) {

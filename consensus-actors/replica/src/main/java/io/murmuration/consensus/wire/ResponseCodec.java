@@ -25,6 +25,7 @@ import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
 import io.murmuration.consensus.machine.FeatureLevel;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Encodes the responses of replicas. */
@@ -92,6 +93,10 @@ final class ResponseCodec {
             out.longs(renewed.unknown());
         } else if (response instanceof Watched watched) {
             writeEvents(watched.events(), out);
+            if (!watched.others().isEmpty()) {
+                out.i4(watched.others().size());
+                watched.others().forEach(out::i8);
+            }
         } else if (response instanceof Sessions sessions) {
             writeSessions(sessions.sessions(), out);
         } else if (response instanceof Group group) {
@@ -108,7 +113,8 @@ final class ResponseCodec {
             case WireNumbers.FAILED -> readFailed(id, in);
             case WireNumbers.NOT_LEADER -> new NotLeader(id, in.i8(), in.text());
             case WireNumbers.RENEWED -> new Renewed(id, in.longs(), in.longs());
-            case WireNumbers.WATCHED -> new Watched(id, readEvents(in));
+            case WireNumbers.WATCHED ->
+                new Watched(id, readEvents(in), in.hasMore() ? Arrays.stream(in.longs()).boxed().toList() : List.of());
             case WireNumbers.SESSIONS -> new Sessions(id, readSessions(in));
             case WireNumbers.GROUP -> new Group(id, readStatus(in));
             case WireNumbers.AUTOPILOT -> new Autopilot(id, readReport(in));

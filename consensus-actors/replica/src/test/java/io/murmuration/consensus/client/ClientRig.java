@@ -33,6 +33,7 @@ final class ClientRig implements ClientEffects {
     final Map<Long, Long> overAt = new LinkedHashMap<>();
     final List<SessionState> states = new ArrayList<>();
     final List<WatchEvent> events = new ArrayList<>();
+    final List<Long> renewed = new ArrayList<>();
     long now = START;
 
     ClientRig(String... endpoints) {
@@ -66,6 +67,12 @@ final class ClientRig implements ClientEffects {
     @Override
     public void session(long session, SessionState state) {
         states.add(state);
+    }
+
+    @Override
+    public void renewed(long session, long validUntilNanos) {
+        assertThat(validUntilNanos).isEqualTo(core.validUntil(session));
+        renewed.add(session);
     }
 
     @Override

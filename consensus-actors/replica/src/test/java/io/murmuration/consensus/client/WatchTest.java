@@ -219,4 +219,37 @@ class WatchTest {
 
         assertThat(rig.events).containsExactly(new Ended("no watches"));
     }
+
+    @Test
+    void oneResponseBringsProgressToManyWatchesAndIsNotAcknowledged() {
+        long first = rig.core.watch(all.from(5), rig.now);
+        long second = rig.core.watch(all.from(5), rig.now);
+        rig.core.watch(all.from(5), rig.now);
+        List<Request.OpenWatch> opened = rig.all(Request.OpenWatch.class);
+        assertThat(opened).allMatch(Request.OpenWatch::sharesProgress);
+
+        List<Long> others = List.of(opened.get(1).id());
+        rig.answer("a", new Response.Watched(opened.get(0).id(), List.of(new Progress(9)), others));
+        rig.core.watchTaken(first, 9, rig.now);
+        rig.core.watchTaken(second, 9, rig.now);
+        rig.pass(50);
+
+        assertThat(rig.all(Request.AckWatch.class)).isEmpty();
+        rig.sent.clear();
+        rig.core.lost("a", false, "closed", rig.now);
+        assertThat(rig.all(Request.OpenWatch.class))
+                .extracting(open -> open.spec().fromRevision())
+                .containsExactly(10L, 10L, 5L);
+    }
+
+    @Test
+    void progressAfterAChangeAcknowledgesIt() {
+        long watch = rig.core.watch(all.from(5), rig.now);
+        tell("a", changed(5), new Progress(9));
+
+        rig.core.watchTaken(watch, 9, rig.now);
+        rig.pass(50);
+
+        assertThat(rig.last(Request.AckWatch.class).revision()).isEqualTo(9);
+    }
 }

@@ -3,7 +3,10 @@ package io.murmuration.consensus.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.WatchEvent;
+import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.bootstrap.FoundingMessage.ProposeFounding;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
@@ -54,6 +57,21 @@ class PacketCodecTest {
 
         assertThat(encode(awaiting)).startsWith(encode(new Packet.Ask(1, new Request.AckWatch(2, 3))));
         assertThat(codec.decode(ByteBuffer.wrap(encode(awaiting)))).isEqualTo(awaiting);
+    }
+
+    @Test
+    void sharedProgressFollowsWhatOlderNodesReadOfAWatch() {
+        WatchSpec spec = WatchSpec.of(KeyRange.ALL);
+        List<WatchEvent> progress = List.of(new WatchEvent.Progress(9));
+
+        appended(
+                new Packet.Ask(1, new Request.OpenWatch(2, spec)),
+                new Packet.Ask(1, new Request.OpenWatch(2, spec, null, true)),
+                "01");
+        appended(
+                new Packet.Answer(1, new Response.Watched(2, progress)),
+                new Packet.Answer(1, new Response.Watched(2, progress, List.of(4L))),
+                "000000010000000000000004");
     }
 
     @Test

@@ -30,6 +30,9 @@ public interface History {
      */
     long read(long from, long maxBytes, RevisionSink sink);
 
+    /** Returns the revision of the last change of a key. If that is compacted, it may return 0. */
+    long lastChange(Bytes key);
+
     /** Says whether a user's watch leaves out a key, although the user may read its range. */
     default boolean hides(Bytes key, Caller caller) {
         return false;

@@ -102,6 +102,12 @@ final class KeySpace implements History {
         return from > revision ? from : log.read(from, maxBytes, sink);
     }
 
+    @Override
+    public long lastChange(Bytes key) {
+        Version head = keys.get(key);
+        return head == null ? 0 : head.modRevision;
+    }
+
     Bounds bounds() {
         return bounds;
     }

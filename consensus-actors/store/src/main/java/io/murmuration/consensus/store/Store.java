@@ -568,4 +568,9 @@ public final class Store implements StateMachine, History {
     public long read(long from, long maxBytes, RevisionSink sink) {
         return keys.read(from, maxBytes, (revision, changes) -> sink.accept(revision, VisibleKeys.of(changes)));
     }
+
+    @Override
+    public long lastChange(Bytes key) {
+        return keys.lastChange(key);
+    }
 }

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
 
     final long origin;
+
+    /** The lap of the {@link WatchRound} in which its watches were last told their progress. */
+    long reportedLap = -1;
+
     private final WatchLimits limits;
     private final Map<Long, Watch> watches = new LinkedHashMap<>();
 
@@ -41,6 +45,21 @@ final class Connection {
 
     List<Watch> watches() {
         return new ArrayList<>(watches.values());
+    }
+
+    /**
+     * Returns the ids of the current watches that share their progress and do not know that they
+     * have passed this revision. They count as told.
+     */
+    List<Long> assure(long revision) {
+        List<Long> ids = new ArrayList<>();
+        watches.forEach((id, watch) -> {
+            if (watch.sharesProgress && watch.state == Watch.State.CURRENT && watch.assured < revision) {
+                watch.assured = revision;
+                ids.add(id);
+            }
+        });
+        return ids;
     }
 
     void add(Watch watch) {

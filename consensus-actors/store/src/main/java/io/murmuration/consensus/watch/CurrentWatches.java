@@ -3,7 +3,6 @@ package io.murmuration.consensus.watch;
 import io.murmuration.consensus.api.WatchEvent.Change;
 import io.murmuration.consensus.store.History;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 
@@ -22,8 +21,6 @@ final class CurrentWatches {
     /** Revisions read from the history and not delivered yet. */
     private final ArrayDeque<Revision> ahead = new ArrayDeque<>();
 
-    private final List<Watch> found = new ArrayList<>();
-    private final List<Watch> touched = new ArrayList<>();
     private long head;
 
     CurrentWatches(History history, long sliceBytes) {
@@ -88,21 +85,6 @@ final class CurrentWatches {
         }
         Revision revision = ahead.remove();
         head = revision.number();
-        int steps = 0;
-        for (Change change : revision.changes()) {
-            index.find(change.entry().key(), found);
-            steps += 1 + found.size();
-            for (Watch watch : found) {
-                if (watch.gather(head, change, history)) {
-                    touched.add(watch);
-                }
-            }
-            found.clear();
-        }
-        for (Watch watch : touched) {
-            delivery.accept(watch, head);
-        }
-        touched.clear();
-        return steps;
+        return index.evaluate(head, revision.changes(), history, delivery);
     }
 }

@@ -41,6 +41,9 @@ final class Watch {
     /** Whose rights count; null = a node. */
     final @Nullable Caller caller;
 
+    /** Whether its progress may come in the response of another watch. */
+    final boolean sharesProgress;
+
     private final KeyRange scope;
     private final @Nullable Glob glob;
     private final WatchLimits limits;
@@ -48,10 +51,13 @@ final class Watch {
     State state = State.STALLED;
 
     /**
-     * The first revision that was not evaluated for this watch. For a current watch it may lag
-     * behind the hub.
+     * The first revision that was not evaluated for this watch. It may lag behind the hub for a
+     * current watch, and behind its cohort.
      */
     long next;
+
+    /** Null unless it reads the history. */
+    LateWatches.@Nullable Cohort cohort;
 
     /** The revision up to which the client knows that it missed nothing. */
     long assured;
@@ -80,6 +86,7 @@ final class Watch {
         this.id = request.id();
         this.spec = request.spec();
         this.caller = request.caller();
+        sharesProgress = request.sharesProgress();
         this.limits = limits;
         this.next = next;
         assured = next - 1;
@@ -95,6 +102,11 @@ final class Watch {
         Bytes to = range.to();
         Bytes end = within.to();
         return new KeyRange(from, to == null || (end != null && end.compareTo(to) < 0) ? end : to);
+    }
+
+    /** Returns the first revision that it still needs, if it is not current. */
+    long needed() {
+        return cohort == null ? next : Math.max(next, cohort.next());
     }
 
     /** Returns the range that all selected keys are in. */

@@ -4,7 +4,6 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
-import io.murmuration.consensus.api.WatchEvent.Change;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.Request.AckWatch;
 import io.murmuration.consensus.exchange.Request.CancelWatch;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A watch is <em>current</em> while it gets revisions as they are applied; these are read once
  * for all current watches. A watch that starts in the past, or whose client has too many
- * unacknowledged events, reads the history on its own, in turn with others, until it is current. So
+ * unacknowledged events, reads the history with other {@link LateWatches} until it is current. So
  * a slow client costs no memory and does not delay others. If it is so slow that its next revision
  * is compacted, its watch ends with an event.
  *
@@ -47,7 +46,11 @@ public final class WatchHub implements WatchService {
     private final Connection.Total unacked = new Connection.Total();
     private final WatchRound round = new WatchRound();
     private final CurrentWatches current;
-    private final Set<Watch> catchingUp = new LinkedHashSet<>();
+    private final LateWatches late;
+
+    /** Watches that are to catch up. The history may not be read at the moment when they come. */
+    private final Set<Watch> arriving = new LinkedHashSet<>();
+
     private final Set<Watch> answered = new LinkedHashSet<>();
     private final Set<Watch> awaiting = new LinkedHashSet<>();
 
@@ -63,6 +66,7 @@ public final class WatchHub implements WatchService {
         this.responder = responder;
         this.limits = limits;
         current = new CurrentWatches(history, limits.sliceBytes());
+        late = new LateWatches(history, limits.sliceBytes(), this::deliver);
     }
 
     /**
@@ -211,7 +215,7 @@ public final class WatchHub implements WatchService {
 
     @Override
     public boolean hasMore() {
-        return !catchingUp.isEmpty() || current.hasMore();
+        return !arriving.isEmpty() || !late.isEmpty() || current.hasMore();
     }
 
     @Override
@@ -219,8 +223,10 @@ public final class WatchHub implements WatchService {
         int visits = (round.size() + limits.progressTicks() - 1) / limits.progressTicks();
         for (int visit = 0; visit < visits && round.size() > 0; visit++) {
             Watch watch = round.next();
-            if (watch.state != State.CURRENT && watch.next < history.compactedBelow()) {
+            if (watch.state != State.CURRENT && watch.needed() < history.compactedBelow()) {
                 endCompacted(watch);
+            } else if (watch.state == State.CURRENT && watch.sharesProgress) {
+                reportProgress(watch.connection);
             } else {
                 reportProgress(watch);
             }
@@ -270,53 +276,46 @@ public final class WatchHub implements WatchService {
         current.skipGap();
         for (Watch watch : round.all()) {
             if (watch.state == State.CURRENT && watch.next <= current.head()) {
-                noLongerCurrent(watch);
+                stopReading(watch);
                 catchUpLater(watch);
             }
         }
     }
 
     private void readForCatchingUp() {
-        while (steps > 0 && !catchingUp.isEmpty()) {
-            Iterator<Watch> first = catchingUp.iterator();
-            Watch watch = first.next();
-            first.remove();
-            steps--;
-            if (watch.next < history.compactedBelow()) {
-                endCompacted(watch);
-            } else {
-                readHistory(watch);
+        while (steps > 0 && !(arriving.isEmpty() && late.isEmpty())) {
+            // All join first: otherwise the early ones would read the history on their own.
+            for (Iterator<Watch> each = arriving.iterator(); steps > 0 && each.hasNext(); each = arriving.iterator()) {
+                Watch watch = each.next();
+                each.remove();
+                steps--;
+                catchUp(watch);
+            }
+            if (!late.isEmpty()) {
+                int taken = late.read(Math.max(1, steps), this::leftHistory);
+                steps -= taken;
             }
         }
     }
 
-    private void readHistory(Watch watch) {
-        long after = history.read(
-                watch.next, limits.sliceBytes(), (revision, changes) -> evaluate(watch, revision, changes));
-        if (watch.state == State.CATCHING_UP) {
-            watch.next = after;
-            if (after > history.revision()) {
-                makeCurrent(watch);
-                reportProgress(watch);
-            } else {
-                catchUpLater(watch);
-            }
+    /** A watch of a key that has not changed, as that of a lock's waiter, needs no history. */
+    private void catchUp(Watch watch) {
+        if (watch.next >= history.compactedBelow()
+                && watch.scope().isSingle()
+                && history.lastChange(watch.scope().from()) < watch.next) {
+            watch.next = Math.max(watch.next, history.revision() + 1);
+            leftHistory(watch);
+        } else {
+            late.add(watch);
         }
     }
 
-    private void evaluate(Watch watch, long revision, List<Change> changes) {
-        steps -= changes.size();
-        if (watch.state != State.CATCHING_UP) {
-            return;
-        }
-        boolean touches = false;
-        for (Change change : changes) {
-            if (watch.scope().contains(change.entry().key())) {
-                touches |= watch.gather(revision, change, history);
-            }
-        }
-        if (touches) {
-            deliver(watch, revision);
+    private void leftHistory(Watch watch) {
+        if (watch.next < history.compactedBelow()) {
+            endCompacted(watch);
+        } else {
+            makeCurrent(watch);
+            reportProgress(watch);
         }
     }
 
@@ -345,7 +344,7 @@ public final class WatchHub implements WatchService {
     private void stall(Watch watch, long revision) {
         stalled++;
         watch.postpone(revision);
-        noLongerCurrent(watch);
+        stopReading(watch);
         watch.state = State.STALLED;
         waitForRoom(watch);
     }
@@ -368,20 +367,36 @@ public final class WatchHub implements WatchService {
         current.add(watch);
     }
 
-    private void noLongerCurrent(Watch watch) {
+    private void stopReading(Watch watch) {
         if (watch.state == State.CURRENT) {
             current.remove(watch);
+        } else {
+            late.remove(watch);
         }
     }
 
     private void catchUpLater(Watch watch) {
         watch.state = State.CATCHING_UP;
-        catchingUp.add(watch);
+        arriving.add(watch);
     }
 
     private void reportProgress(Watch watch) {
         watch.reportProgress(passed(watch));
         answered.add(watch);
+    }
+
+    /** Reports the progress of a connection's current watches in one response, once in a lap. */
+    private void reportProgress(Connection connection) {
+        if (connection.reportedLap == round.lap()) {
+            return;
+        }
+        connection.reportedLap = round.lap();
+        List<Long> ids = connection.assure(current.head());
+        if (!ids.isEmpty()) {
+            // Their changes have all been sent: each call of this hub ends with its responses.
+            List<WatchEvent> progress = List.of(new WatchEvent.Progress(current.head()));
+            responder.respond(connection.origin, new Response.Watched(ids.get(0), progress, ids.subList(1, ids.size())));
+        }
     }
 
     /** Reports progress if the watch has passed the awaited revision; returns whether it has. */
@@ -395,7 +410,7 @@ public final class WatchHub implements WatchService {
 
     /** Returns the revision up to which all changes of the watch were delivered. */
     private long passed(Watch watch) {
-        return watch.state == State.CURRENT ? Math.max(current.head(), watch.next - 1) : watch.next - 1;
+        return watch.state == State.CURRENT ? Math.max(current.head(), watch.next - 1) : watch.needed() - 1;
     }
 
     private void endCompacted(Watch watch) {
@@ -416,10 +431,10 @@ public final class WatchHub implements WatchService {
     }
 
     private void leave(Watch watch) {
-        noLongerCurrent(watch);
+        stopReading(watch);
         watch.state = State.ENDED;
         watch.acked(Long.MAX_VALUE);
-        catchingUp.remove(watch);
+        arriving.remove(watch);
         awaiting.remove(watch);
         watch.connection.remove(watch);
         round.remove(watch);

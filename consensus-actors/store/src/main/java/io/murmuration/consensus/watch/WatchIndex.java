@@ -2,9 +2,13 @@ package io.murmuration.consensus.watch;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.WatchEvent.Change;
+import io.murmuration.consensus.store.History;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Finds the watches that may select a key. Watches of a single key are found by a hash look-up,
@@ -15,6 +19,8 @@ final class WatchIndex {
 
     private final Map<Bytes, WatchGroup> keys = new LinkedHashMap<>();
     private final RangeIndex ranges = new RangeIndex();
+    private final List<Watch> found = new ArrayList<>();
+    private final List<Watch> touched = new ArrayList<>();
     private int size;
 
     /** Adds a watch that is not in the index. */
@@ -49,6 +55,32 @@ final class WatchIndex {
             group.appendTo(target);
         }
         ranges.find(key, target);
+    }
+
+    /**
+     * Lets the watches gather the changes of a revision that they select.
+     *
+     * @param delivery receives each watch that has selected some, and the revision; it may add and
+     *     remove watches
+     * @return the number of changes and of matching watches
+     */
+    int evaluate(long revision, List<Change> changes, History history, ObjLongConsumer<Watch> delivery) {
+        int steps = 0;
+        for (Change change : changes) {
+            find(change.entry().key(), found);
+            steps += 1 + found.size();
+            for (Watch watch : found) {
+                if (watch.gather(revision, change, history)) {
+                    touched.add(watch);
+                }
+            }
+            found.clear();
+        }
+        for (Watch watch : touched) {
+            delivery.accept(watch, revision);
+        }
+        touched.clear();
+        return steps;
     }
 
     int size() {

@@ -8,6 +8,7 @@ final class WatchRound {
 
     private final List<Watch> watches = new ArrayList<>();
     private int turn;
+    private long lap;
 
     void add(Watch watch) {
         watch.placeInRound = watches.size();
@@ -32,7 +33,15 @@ final class WatchRound {
 
     /** Returns the next watch; there must be one. */
     Watch next() {
-        turn = turn >= watches.size() ? 0 : turn;
+        if (turn >= watches.size()) {
+            turn = 0;
+            lap++;
+        }
         return watches.get(turn++);
+    }
+
+    /** Returns how often {@link #next} has begun again with the first watch. */
+    long lap() {
+        return lap;
     }
 }

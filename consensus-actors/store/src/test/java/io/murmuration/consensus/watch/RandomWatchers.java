@@ -105,7 +105,7 @@ final class RandomWatchers {
         watcher.id = ids;
         watcher.unacked = 0;
         watchers.put(ids, watcher);
-        hub.open(origin, new OpenWatch(ids, watcher.spec.from(watcher.next)));
+        hub.open(origin, new OpenWatch(ids, watcher.spec.from(watcher.next), null, ids % 4 > 0));
         listen();
     }
 
@@ -160,13 +160,15 @@ final class RandomWatchers {
 
     private void listen() {
         for (Answers.Answer answer : answers.take()) {
-            Watcher watcher =
-                    Objects.requireNonNull(watchers.get(answer.response().id()), "response for an unknown watch");
-            assertThat(answer.origin()).isEqualTo(watcher.origin);
-            for (WatchEvent event : ((Response.Watched) answer.response()).events()) {
-                assertThat(watcher.ended).isFalse();
-                hear(watcher, event);
-            }
+            Response.Watched watched = (Response.Watched) answer.response();
+            watched.split(one -> {
+                Watcher watcher = Objects.requireNonNull(watchers.get(one.id()), "response for an unknown watch");
+                assertThat(answer.origin()).isEqualTo(watcher.origin);
+                for (WatchEvent event : watched.events()) {
+                    assertThat(watcher.ended).isFalse();
+                    hear(watcher, event);
+                }
+            });
         }
     }
 

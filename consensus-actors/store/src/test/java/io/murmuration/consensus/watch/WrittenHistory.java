@@ -14,6 +14,7 @@ final class WrittenHistory implements History {
 
     private final List<List<Change>> revisions = new ArrayList<>();
     private final TreeMap<Bytes, KeyValue> present = new TreeMap<>();
+    private final TreeMap<Bytes, Long> lastChanges = new TreeMap<>();
     private long oldest = 1;
     private List<Change> open = new ArrayList<>();
 
@@ -48,6 +49,7 @@ final class WrittenHistory implements History {
     void commit() {
         if (!open.isEmpty()) {
             revisions.add(List.copyOf(open));
+            open.forEach(change -> lastChanges.put(change.entry().key(), revision()));
             open = new ArrayList<>();
         }
     }
@@ -85,5 +87,10 @@ final class WrittenHistory implements History {
             sink.accept(next, changes(next));
         }
         return next;
+    }
+
+    @Override
+    public long lastChange(Bytes key) {
+        return lastChanges.getOrDefault(key, 0L);
     }
 }

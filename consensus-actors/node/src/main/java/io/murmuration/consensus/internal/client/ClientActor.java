@@ -540,15 +540,25 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         List<Packet> packets = answers.packets();
         for (int i = 0; i < packets.size(); i++) {
             if (packets.get(i) instanceof Packet.Answer answer) {
-                long number = answer.response().id() >>> NUMBER_SHIFT;
-                Group group = number == 0 ? groups.get(answer.group()) : byNumber.get(number);
-                if (group != null) {
-                    group.core.response(answers.endpoint(), answer.response(), now);
-                    group.settle(now);
+                if (answer.response() instanceof Response.Watched watched
+                        && !watched.others().isEmpty()) {
+                    // The watches may be those of several users.
+                    watched.split(one -> answered(answers.endpoint(), answer.group(), one, now));
+                } else {
+                    answered(answers.endpoint(), answer.group(), answer.response(), now);
                 }
             }
         }
         return this;
+    }
+
+    private void answered(String endpoint, long id, Response response, long now) {
+        long number = response.id() >>> NUMBER_SHIFT;
+        Group group = number == 0 ? groups.get(id) : byNumber.get(number);
+        if (group != null) {
+            group.core.response(endpoint, response, now);
+            group.settle(now);
+        }
     }
 
     private Behavior<Command> onLost(Lost lost) {
@@ -627,10 +637,9 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
 
         /**
          * Reports delivered events to the core, which must not be called while it calls this
-         * object. Also updates how long the sessions are certain to live.
+         * object.
          */
         void settle(long now) {
-            sessions.forEach((session, handle) -> handle.confirmed(core.validUntil(session)));
             for (Delivered each = delivered.poll(); each != null; each = delivered.poll()) {
                 core.watchTaken(each.watch, each.revision, now);
             }
@@ -763,6 +772,14 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
                 }
                 handle.confirmed(core.validUntil(session));
                 handle.changed(state);
+            }
+        }
+
+        @Override
+        public void renewed(long session, long validUntilNanos) {
+            Session handle = sessions.get(session);
+            if (handle != null) {
+                handle.confirmed(validUntilNanos);
             }
         }
 
