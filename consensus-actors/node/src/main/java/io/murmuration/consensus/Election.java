@@ -214,10 +214,13 @@ public final class Election {
         @Override
         public void accept(Collection<LockEntry> queue) {
             for (LockEntry entry : queue) {
-                Leader leader = new Leader(election, entry.token(), entry.node(), entry.value());
-                if (entry.isHeld() && !leader.equals(last)) {
-                    last = leader;
-                    ListenerCalls.tell(observer, leader);
+                if (entry.isHeld()) {
+                    Leader leader = new Leader(election, entry.token(), entry.node(), entry.value());
+                    if (!leader.equals(last)) {
+                        last = leader;
+                        ListenerCalls.tell(observer, leader);
+                    }
+                    return;
                 }
             }
         }

@@ -24,8 +24,11 @@ final class LocksCommand implements Callable<Integer> {
 
     private static final int MAX_WAITERS = 4096;
 
+    /** The second compiler of a JVM waits for up to 20,000 calls, and a hand-over makes one. */
+    private static final int WARM_UP_SECONDS = 60;
+
     @Mixin
-    private SideBySide sideBySide = new SideBySide(5, 4, 10);
+    private SideBySide sideBySide = new SideBySide(5, 4, WARM_UP_SECONDS);
 
     @Option(
             names = "--peers",

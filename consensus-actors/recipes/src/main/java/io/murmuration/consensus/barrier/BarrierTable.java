@@ -2,16 +2,19 @@ package io.murmuration.consensus.barrier;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.barrier.BarrierCommand.Answer;
 import io.murmuration.consensus.machine.KeyNumbers;
 import io.murmuration.consensus.machine.KeyStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies commands for barriers. All state is in the keys of the parties.
@@ -32,9 +35,9 @@ public final class BarrierTable {
         this.store = store;
     }
 
-    private List<Party> parties(Bytes barrier) {
+    private List<Party> parties(KeyRange range) {
         List<Party> parties = new ArrayList<>();
-        for (KeyValue entry : store.all(Party.all(barrier))) {
+        for (KeyValue entry : store.all(range)) {
             parties.add(Party.of(entry));
         }
         return parties;
@@ -43,13 +46,10 @@ public final class BarrierTable {
     /** Adds a party. */
     public Answer arrive(BarrierCommand.Arrive request) {
         requireLive(store, request.session());
-        List<Party> waiting = new ArrayList<>();
-        for (KeyValue entry : store.all(Party.all(request.name()))) {
-            Party party = Party.of(entry);
-            if (party.state() == PartyState.WAITING) {
-                checkSame(party, request);
-                waiting.add(party);
-            }
+        KeyRange waiters = waiters(request.name());
+        KeyValue first = store.first(waiters);
+        if (first != null) {
+            checkSame(Party.of(first), request);
         }
         long number = store.revision() + 1;
         Party mine = new Party(
@@ -60,7 +60,8 @@ public final class BarrierTable {
                 request.parties(),
                 0,
                 request.node());
-        boolean complete = waiting.size() + 1 >= request.parties();
+        boolean complete = store.count(waiters) + 1 >= request.parties();
+        List<Party> waiting = complete ? parties(waiters) : List.of();
         if (complete && !request.isDouble()) {
             waiting.forEach(party -> store.delete(Party.key(request.name(), party.number())));
             return new Answer(number, PartyState.GONE);
@@ -73,6 +74,28 @@ public final class BarrierTable {
             waiting.forEach(party -> put(request.name(), party.inside(number)));
         }
         return new Answer(number, stored.state());
+    }
+
+    /**
+     * Returns the range of the parties that wait. They are the last ones, since all that wait stop
+     * waiting together. A binary search over the numbers finds the first.
+     */
+    private KeyRange waiters(String barrier) {
+        long low = 0;
+        long high = store.revision() + 1;
+        for (long number = low; low < high; number = (low + high) >>> 1) {
+            KeyValue next = store.first(from(barrier, number));
+            if (next == null || Party.of(next).state() == PartyState.WAITING) {
+                high = number;
+            } else {
+                low = Party.numberOf(next.key()) + 1;
+            }
+        }
+        return from(barrier, low);
+    }
+
+    private static KeyRange from(String barrier, long number) {
+        return new KeyRange(Party.key(barrier, number), Party.all(barrier).to());
     }
 
     private static void checkSame(Party party, BarrierCommand.Arrive request) {
@@ -100,22 +123,49 @@ public final class BarrierTable {
             store.delete(key);
             return new Answer(request.party(), mine.state());
         }
-        List<Party> others = new ArrayList<>();
-        boolean last = true;
-        for (KeyValue each : store.all(Party.all(request.name()))) {
-            Party party = Party.of(each);
-            if (party.group() == mine.group() && party.number() != mine.number()) {
-                others.add(party);
-                last &= party.state() == PartyState.LEAVING;
-            }
-        }
-        if (last) {
+        List<Party> others = othersIfAllLeave(request.name(), mine);
+        if (others != null) {
             others.forEach(party -> store.delete(Party.key(request.name(), party.number())));
             store.delete(key);
             return new Answer(request.party(), PartyState.GONE);
         }
         put(request.name(), mine.leaving());
         return new Answer(request.party(), PartyState.LEAVING);
+    }
+
+    /**
+     * Returns the others of a party's group by their numbers; null if one of them is not leaving. A
+     * group's keys are next to each other. The search goes both ways, so it ends early in whichever
+     * order the parties leave.
+     */
+    private @Nullable List<Party> othersIfAllLeave(String barrier, Party mine) {
+        ArrayDeque<Party> others = new ArrayDeque<>();
+        Party below = neighbour(barrier, mine, false);
+        Party above = neighbour(barrier, mine, true);
+        while (below != null || above != null) {
+            if ((below != null && below.state() != PartyState.LEAVING)
+                    || (above != null && above.state() != PartyState.LEAVING)) {
+                return null;
+            }
+            if (below != null) {
+                others.addFirst(below);
+                below = neighbour(barrier, below, false);
+            }
+            if (above != null) {
+                others.addLast(above);
+                above = neighbour(barrier, above, true);
+            }
+        }
+        return List.copyOf(others);
+    }
+
+    /** Returns the next or the previous party of the same group; null if there is none. */
+    private @Nullable Party neighbour(String barrier, Party party, boolean isNext) {
+        KeyValue entry = isNext
+                ? store.first(from(barrier, party.number() + 1))
+                : store.last(new KeyRange(Party.all(barrier).from(), Party.key(barrier, party.number())));
+        Party found = entry == null ? null : Party.of(entry);
+        return found != null && found.group() == party.group() ? found : null;
     }
 
     /**
@@ -144,7 +194,10 @@ public final class BarrierTable {
                 breaches.putIfAbsent(party.group(), party.node());
             }
         }
-        for (Party party : parties(barrier)) {
+        if (breaches.isEmpty()) {
+            return;
+        }
+        for (Party party : parties(Party.all(barrier))) {
             String by = breaches.get(party.group());
             if (by != null && party.state() != PartyState.BROKEN) {
                 store.put(

@@ -123,7 +123,13 @@ public record LockKey(LockSpace space, String name, int priority, long ticket) {
     }
 
     private static boolean isHex(String digits) {
-        return digits.chars().allMatch(digit -> (digit >= '0' && digit <= '9') || (digit >= 'a' && digit <= 'f'));
+        for (int i = 0; i < digits.length(); i++) {
+            char digit = digits.charAt(i);
+            if ((digit < '0' || digit > '9') && (digit < 'a' || digit > 'f')) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the key in the store. */

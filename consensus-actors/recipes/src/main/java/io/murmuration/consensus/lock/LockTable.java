@@ -240,13 +240,14 @@ public final class LockTable {
 
     private static void checkSameKind(LockEntry request, LockEntry other) {
         boolean permits = request.mode() == LockMode.PERMITS;
-        LockValidation.require(
-                permits == (other.mode() == LockMode.PERMITS),
-                request.names() + " is in use as a " + (permits ? "lock" : "semaphore") + ": take another name");
-        LockValidation.require(
-                request.limit() == other.limit(),
-                "the semaphore has " + other.limit() + " permits, not " + request.limit()
-                        + ": all who use it must say the same number");
+        if (permits != (other.mode() == LockMode.PERMITS)) {
+            throw LockValidation.malformed(
+                    request.names() + " is in use as a " + (permits ? "lock" : "semaphore") + ": take another name");
+        }
+        if (request.limit() != other.limit()) {
+            throw LockValidation.malformed("the semaphore has " + other.limit() + " permits, not " + request.limit()
+                    + ": all who use it must say the same number");
+        }
     }
 
     private void reserve(List<Bytes> wanted, LockEntry entry) {

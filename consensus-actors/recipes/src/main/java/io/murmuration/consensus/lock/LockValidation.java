@@ -54,13 +54,13 @@ public final class LockValidation {
         checkNanos(request.delayNanos(), "the delay");
         if (request.mode() == LockMode.PERMITS) {
             require(request.space() != LockSpace.TREES, "a tree has no permits: choose shared or exclusive");
-            require(
-                    request.limit() >= 1 && request.limit() <= PERMITS,
-                    "a semaphore cannot have " + request.limit() + " permits: choose 1 to " + PERMITS);
-            require(
-                    request.permits() >= 1 && request.permits() <= request.limit(),
-                    "cannot acquire " + request.permits() + " permits of a semaphore: choose 1 to its limit of "
-                            + request.limit());
+            if (request.limit() < 1 || request.limit() > PERMITS) {
+                throw malformed("a semaphore cannot have " + request.limit() + " permits: choose 1 to " + PERMITS);
+            }
+            if (request.permits() < 1 || request.permits() > request.limit()) {
+                throw malformed("cannot acquire " + request.permits()
+                        + " permits of a semaphore: choose 1 to its limit of " + request.limit());
+            }
         } else {
             require(request.permits() == 0 && request.limit() == 0, "only semaphores have permits and a limit");
         }
@@ -108,16 +108,21 @@ public final class LockValidation {
             case ELECTIONS -> "the name of an election";
             case TREES -> "the path of a tree lock";
         };
-        require(!bytes.isEmpty(), what + " is empty");
+        if (bytes.isEmpty()) {
+            throw malformed(what + " is empty");
+        }
         // Lists and rights name a path with a slash after it.
         checkSize(bytes.size(), space == LockSpace.TREES ? NAME_BYTES - 1 : NAME_BYTES, what);
-        require(
-                name.chars().noneMatch(letter -> letter == '#' || Character.isISOControl(letter)),
-                what + " must not contain # or control characters");
+        for (int i = 0; i < name.length(); i++) {
+            if (name.charAt(i) == '#' || Character.isISOControl(name.charAt(i))) {
+                throw malformed(what + " must not contain # or control characters");
+            }
+        }
         if (space == LockSpace.TREES) {
-            require(
-                    !name.startsWith("/") && !name.endsWith("/") && !name.contains("//"),
-                    what + " has an empty part: write it like tenant/7, with single slashes only between its parts");
+            if (name.startsWith("/") || name.endsWith("/") || name.contains("//")) {
+                throw malformed(what
+                        + " has an empty part: write it like tenant/7, with single slashes only between its parts");
+            }
             checkSize(depthOf(name), DEPTH, what, "parts");
         }
         return bytes;
@@ -160,7 +165,9 @@ public final class LockValidation {
     }
 
     private static void checkToken(long token) {
-        require(token >= 0, "token " + token + " is negative: tokens start at 1, 0 matches any");
+        if (token < 0) {
+            throw malformed("token " + token + " is negative: tokens start at 1, 0 matches any");
+        }
     }
 
     private static void checkOwner(long session, Bytes owner) {
@@ -170,14 +177,19 @@ public final class LockValidation {
     }
 
     private static void checkNanos(long nanos, String what) {
-        require(
-                nanos >= 0 && nanos <= LONGEST_NANOS,
-                what + " of " + nanos + " ns is out of range: choose 0 to 366 days");
+        if (nanos < 0 || nanos > LONGEST_NANOS) {
+            throw malformed(what + " of " + nanos + " ns is out of range: choose 0 to 366 days");
+        }
     }
 
+    static CoordinationException malformed(String why) {
+        return CoordinationException.refused(Reason.MALFORMED, why);
+    }
+
+    /** The text is made even if the condition holds, so it should be a constant. */
     static void require(boolean holds, String otherwise) {
         if (!holds) {
-            throw CoordinationException.refused(Reason.MALFORMED, otherwise);
+            throw malformed(otherwise);
         }
     }
 

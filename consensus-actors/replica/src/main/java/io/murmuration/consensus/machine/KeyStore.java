@@ -38,6 +38,10 @@ public interface KeyStore {
      */
     boolean scan(KeyRange range, Predicate<KeyValue> visitor);
 
+    /** Returns the last existing key of a range. */
+    @Nullable
+    KeyValue last(KeyRange range);
+
     /** Returns the first existing key of a range. */
     default @Nullable KeyValue first(KeyRange range) {
         KeyValue[] first = {null};

@@ -71,4 +71,14 @@ record RecipeKeys(KeySpace keys, SessionView sessions) implements KeyStore {
             keys.delete(version);
         }
     }
+
+    @Override
+    public @Nullable KeyValue last(KeyRange range) {
+        KeyValue[] last = {null};
+        keys.scan(range, KeySpace.NOW, true, version -> {
+            last[0] = version.entry();
+            return false;
+        });
+        return last[0];
+    }
 }

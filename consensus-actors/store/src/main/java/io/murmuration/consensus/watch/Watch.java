@@ -104,6 +104,11 @@ final class Watch {
         return new KeyRange(from, to == null || (end != null && end.compareTo(to) < 0) ? end : to);
     }
 
+    /** Says whether it waits for one change after a known revision, as a lock's waiter does. */
+    boolean isBrief() {
+        return sharesProgress && spec.once() && spec.fromRevision() > 0;
+    }
+
     /** Returns the first revision that it still needs, if it is not current. */
     long needed() {
         return cohort == null ? next : Math.max(next, cohort.next());

@@ -54,6 +54,9 @@ public final class WatchHub implements WatchService {
     private final Set<Watch> answered = new LinkedHashSet<>();
     private final Set<Watch> awaiting = new LinkedHashSet<>();
 
+    /** Watches whose first response waits for a tick, as their only change may come sooner. */
+    private final Set<Watch> unconfirmed = new LinkedHashSet<>();
+
     private int steps;
     private long delivered;
     private long stalled;
@@ -71,7 +74,8 @@ public final class WatchHub implements WatchService {
 
     /**
      * Opens a watch. A repeated request for an open watch is ignored. If the watch starts at the
-     * next revision, the response is {@link WatchEvent.Progress} with the newest one.
+     * next revision, the response is {@link WatchEvent.Progress} with the newest one. A brief
+     * watch gets that with the next tick.
      */
     @Override
     public void open(long origin, OpenWatch request) {
@@ -115,7 +119,9 @@ public final class WatchHub implements WatchService {
         } else {
             catchUpLater(watch);
         }
-        if (from == newest + 1) {
+        if (from == newest + 1 && watch.isBrief()) {
+            unconfirmed.add(watch);
+        } else if (from == newest + 1) {
             watch.add(new WatchEvent.Progress(newest), 0);
             answered.add(watch);
         }
@@ -220,6 +226,12 @@ public final class WatchHub implements WatchService {
 
     @Override
     public void tick() {
+        for (Watch watch : unconfirmed) {
+            watch.assured = Math.max(watch.assured, passed(watch));
+            watch.add(new WatchEvent.Progress(watch.assured), 0);
+            send(watch);
+        }
+        unconfirmed.clear();
         int visits = (round.size() + limits.progressTicks() - 1) / limits.progressTicks();
         for (int visit = 0; visit < visits && round.size() > 0; visit++) {
             Watch watch = round.next();
@@ -315,7 +327,11 @@ public final class WatchHub implements WatchService {
             endCompacted(watch);
         } else {
             makeCurrent(watch);
-            reportProgress(watch);
+            if (watch.isBrief()) {
+                unconfirmed.add(watch);
+            } else {
+                reportProgress(watch);
+            }
         }
     }
 
@@ -436,6 +452,7 @@ public final class WatchHub implements WatchService {
         watch.acked(Long.MAX_VALUE);
         arriving.remove(watch);
         awaiting.remove(watch);
+        unconfirmed.remove(watch);
         watch.connection.remove(watch);
         round.remove(watch);
     }

@@ -114,4 +114,19 @@ class ManyWatchesTest {
             hub.applied();
         }
     }
+
+    @Test
+    void aWatchForOneChangeGetsThatOrElseItsProgressWithTheNextTick() {
+        write(2);
+        hub.open(1, new OpenWatch(1, single(1).from(2).firstOnly(), null, true));
+        hub.open(1, new OpenWatch(2, single(2).from(3).firstOnly(), null, true));
+        work();
+        history.put("1/", "granted").commit();
+        work();
+        assertThat(answers.texts()).containsExactly("1/1: 3[1/=granted] ended");
+
+        hub.tick();
+
+        assertThat(answers.texts()).containsExactly("1/2: progress 3");
+    }
 }

@@ -60,6 +60,10 @@ public final class LockRequest extends WaitingLockRequest {
     /** Sends the request as soon as these requests of its owner have left their queues. */
     void start(List<LockRequest> leaving) {
         client.counts.asked();
+        if (leaving.isEmpty()) {
+            startAfter(Collections.emptyIterator());
+            return;
+        }
         isRepeated = leaving.stream()
                 .anyMatch(other -> other.request().names().equals(request().names()));
         startAfter(leaving.stream().filter(this::isRefusedBeside).iterator());

@@ -15,6 +15,7 @@ import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.lock.OwnerId;
 import io.murmuration.consensus.session.SessionState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -52,7 +53,9 @@ public final class RecipeClient {
     private final Set<LockRequest> held = new LinkedHashSet<>();
 
     /** Requests that were given up or released, and that the store may still have. */
-    private final Map<OwnerId, Set<LockRequest>> leaving = new HashMap<>();
+    private final Map<Claim, Set<LockRequest>> leaving = new HashMap<>();
+
+    private record Claim(OwnerId owner, String name) {}
 
     private boolean watchesHeld;
 
@@ -165,7 +168,11 @@ public final class RecipeClient {
         if (session.state() == SessionState.LOST) {
             lost(session.id());
         } else {
-            call.start(List.copyOf(leaving.getOrDefault(call.owner(), Set.of())));
+            List<LockRequest> before = new ArrayList<>();
+            for (String name : call.request().names()) {
+                before.addAll(leaving.getOrDefault(new Claim(call.owner(), name), Set.of()));
+            }
+            call.start(before);
         }
     }
 
@@ -182,12 +189,19 @@ public final class RecipeClient {
 
     /** Called when the application is done with a request that has not ended yet. */
     void leaves(LockRequest call) {
-        leaving.computeIfAbsent(call.owner(), none -> new LinkedHashSet<>()).add(call);
+        for (String name : call.request().names()) {
+            leaving.computeIfAbsent(new Claim(call.owner(), name), none -> new LinkedHashSet<>())
+                    .add(call);
+        }
     }
 
     /** Called when a request has ended. */
     void forget(LockRequest call, long session) {
-        leaving.computeIfPresent(call.owner(), (owner, calls) -> calls.remove(call) && calls.isEmpty() ? null : calls);
+        for (String name : call.request().names()) {
+            leaving.computeIfPresent(
+                    new Claim(call.owner(), name),
+                    (claim, calls) -> calls.remove(call) && calls.isEmpty() ? null : calls);
+        }
         held.remove(call);
         deadlocks().forget(call);
         Set<LockRequest> mine = bySession.get(session);

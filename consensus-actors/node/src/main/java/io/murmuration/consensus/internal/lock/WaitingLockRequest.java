@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Grant;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
@@ -102,7 +103,9 @@ public abstract class WaitingLockRequest implements LockAcquisition.Effects {
 
     @Override
     public void watch(Bytes key, long fromRevision) {
-        WatchSpec spec = WatchSpec.of(KeyRange.single(key)).from(fromRevision);
+        WatchSpec all = WatchSpec.of(KeyRange.single(key)).from(fromRevision);
+        // The first change of a lock's key is nearly always the grant. That saves the cancellation.
+        WatchSpec spec = request.space() == LockSpace.ELECTIONS ? all : all.firstOnly();
         WatchHandle handle =
                 new WatchHandle(groupClient.group(), groupClient.client(), event -> run(() -> hear(event)));
         watch = handle;
