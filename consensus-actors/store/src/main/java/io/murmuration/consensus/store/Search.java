@@ -72,6 +72,8 @@ final class Search {
             return search;
         } else if (select.order() == EtcdStep.Order.KEY) {
             search.more = !view.scan(query.range(), search.asOf, query.descending(), search::take);
+        } else if (select.order() == EtcdStep.Order.CREATE_REVISION && query.limit() == 1) {
+            search.takeFirstCreated();
         } else {
             search.takeSorted();
         }
@@ -89,6 +91,24 @@ final class Search {
         entries.add(entry);
         bytes += size;
         return true;
+    }
+
+    /** As {@link #takeSorted}, but copies no key: each waiter of etcd's locks asks this. */
+    private void takeFirstCreated() {
+        Version[] first = {null};
+        int sign = query.descending() ? -1 : 1;
+        view.scan(query.range(), asOf, false, entry -> {
+            if (select.filter().accepts(entry)) {
+                more |= first[0] != null;
+                if (first[0] == null || sign * Long.compare(entry.createRevision, first[0].createRevision) < 0) {
+                    first[0] = entry;
+                }
+            }
+            return true;
+        });
+        if (first[0] != null && !take(first[0])) {
+            more = true;
+        }
     }
 
     /** Takes all entries that are requested, or none: an order has no pages. */
