@@ -388,6 +388,27 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'murmuration_clients{job="bad",instance="a"}', values: '900x20'}
+      - {series: 'murmuration_clients_limit{job="bad",instance="a"}', values: '1024x20'}
+      - {series: 'murmuration_clients_refused_total{job="bad",instance="b"}', values: '0+5x20'}
+      - {series: 'murmuration_clients{job="good",instance="a"}', values: '500x20'}
+      - {series: 'murmuration_clients_limit{job="good",instance="a"}', values: '1024x20'}
+      - {series: 'murmuration_clients_refused_total{job="good",instance="a"}', values: '7x20'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationManyClients
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has little or no room for more clients
+              description: Raise its heap, its limit of open files, or murmuration.consensus.max-clients.
+          - exp_labels: {job: bad, instance: b, severity: warning}
+            exp_annotations:
+              summary: b has little or no room for more clients
+              description: Raise its heap, its limit of open files, or murmuration.consensus.max-clients.
+
+  - interval: 1m
+    input_series:
       - {series: 'murmuration_consul_serving{job="bad",instance="a"}', values: '1x2 0x18'}
       - {series: 'murmuration_consul_serving{job="restarting",instance="a"}', values: '1x8 0x2 1x10'}
     alert_rule_test:

@@ -42,6 +42,16 @@ groups:
           summary: "{{ $value }} slots of the entities {{ $labels.type }} of {{ $labels.job }} run nowhere"
           description: "Their messages wait, and are then dropped. `murmuration entities` shows the nodes."
 
+      - alert: MurmurationManyClients
+        expr: |
+          murmuration_clients > 0.8 * murmuration_clients_limit
+          or increase(murmuration_clients_refused_total[10m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has little or no room for more clients"
+          description: "Raise its heap, its limit of open files, or murmuration.consensus.max-clients."
+
       - alert: MurmurationZooKeeperNotServing
         expr: murmuration_zookeeper_serving == 0
         for: 5m

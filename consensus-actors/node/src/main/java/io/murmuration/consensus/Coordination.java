@@ -674,7 +674,11 @@ public final class Coordination implements Extension {
                         locks.waits(),
                         calls.sessionsLost(),
                         own.connectionsLost() + calls.connectionsLost(),
-                        own.backups()));
+                        own.backups(),
+                        new CoordinationStats.Clients(
+                                own.clients().connected(),
+                                own.clients().limit(),
+                                own.clients().refused())));
         Runnable inTime = Timing.of(system)
                 .forCallbacks()
                 .after(COUNTING, () -> stats.completeExceptionally(new TimeoutException("not within " + COUNTING)));

@@ -13,6 +13,7 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.RaftSettings;
 import io.murmuration.consensus.store.Bounds;
+import io.murmuration.consensus.transport.SocketSettings;
 import io.murmuration.membership.SecuritySettings;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.membership.member.Binding;
@@ -72,6 +73,7 @@ public record CoordinationSettings(
             "advertise.host",
             "advertise.port",
             "insecure",
+            "max-clients",
             "raft.tick",
             "raft.election-ticks",
             "raft.heartbeat-ticks",
@@ -162,8 +164,21 @@ public record CoordinationSettings(
      * Where a node accepts connections.
      *
      * @param artery whether messages use Akka's remoting; {@code binding} is ignored then
+     * @param maxClients that are not members; 0 for as many as the heap holds
      */
-    public record Network(boolean artery, Binding binding) {}
+    public record Network(boolean artery, Binding binding, int maxClients) {
+
+        /** Takes as many clients as the heap holds. */
+        public Network(boolean artery, Binding binding) {
+            this(artery, binding, 0);
+        }
+
+        public Network {
+            require(
+                    maxClients >= 0 && maxClients <= SocketSettings.MAX_CLIENTS,
+                    "max-clients must be from 0 to " + SocketSettings.MAX_CLIENTS + ", not " + maxClients);
+        }
+    }
 
     /** Timing of Raft in ticks, and sizes of its log in bytes. */
     public record RaftTiming(
@@ -672,7 +687,8 @@ public record CoordinationSettings(
                         read.wholeNumber("bind.port"),
                         read.text("advertise.host"),
                         read.wholeNumber("advertise.port"),
-                        read.onOff("insecure") || secured));
+                        read.onOff("insecure") || secured),
+                read.wholeNumber("max-clients"));
     }
 
     private static RaftTiming raft(SettingsReader read) {

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
  * @param sessionsLost sessions of this node that expired while it used them
  * @param connectionsLost between this node and others
  * @param backups that this node has written on schedule
+ * @param clients at the port of this node
  */
 public record CoordinationStats(
         List<Replica> replicas,
@@ -27,13 +28,34 @@ public record CoordinationStats(
         Histogram lockWaits,
         long sessionsLost,
         long connectionsLost,
-        Backups backups) {
+        Backups backups,
+        Clients clients) {
+
+    /** Creates the figures of a node without clients. */
+    public CoordinationStats(
+            List<Replica> replicas,
+            List<Commands> commands,
+            List<Worker> workers,
+            Histogram lockWaits,
+            long sessionsLost,
+            long connectionsLost,
+            Backups backups) {
+        this(replicas, commands, workers, lockWaits, sessionsLost, connectionsLost, backups, new Clients(0, 0, 0));
+    }
 
     public CoordinationStats {
         replicas = List.copyOf(replicas);
         commands = List.copyOf(commands);
         workers = List.copyOf(workers);
     }
+
+    /**
+     * The clients that are not members.
+     *
+     * @param limit how many the heap and the open files allow now; 0 if the node has no port
+     * @param refused connections for which there was no room
+     */
+    public record Clients(int connected, int limit, long refused) {}
 
     /**
      * A replica of this node.

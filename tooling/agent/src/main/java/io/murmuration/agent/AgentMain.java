@@ -2,6 +2,7 @@ package io.murmuration.agent;
 
 import io.murmuration.agent.cli.Murmuration;
 import io.murmuration.membership.AkkaManifests;
+import io.murmuration.security.internal.OpenFiles;
 import java.io.IOException;
 import java.security.Security;
 import picocli.CommandLine;
@@ -27,6 +28,7 @@ public final class AgentMain {
         properties.start();
         CommandLine line = Murmuration.commandLine(args, further);
         properties.join();
+        limitHttpConnections();
         AkkaManifests.use();
         int exitCode = execute(line, args);
         System.out.flush();
@@ -40,6 +42,12 @@ public final class AgentMain {
             line.getErr().println("murmuration: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
+    }
+
+    /** The JDK's HTTP server has only this limit, which holds for each server of the process. */
+    private static void limitHttpConnections() {
+        String limit = Integer.toString(OpenFiles.ofProcess().part(Integer.MAX_VALUE) + 64);
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", limit);
     }
 
     /**

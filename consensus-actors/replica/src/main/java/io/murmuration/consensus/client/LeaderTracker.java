@@ -170,6 +170,7 @@ final class LeaderTracker {
         endpoint.failures = 0;
         endpoint.probe = null;
         endpoint.foreign = "";
+        endpoint.full = "";
         endpoint.refuses = false;
     }
 
@@ -274,6 +275,9 @@ final class LeaderTracker {
 
         /** Its refusal if it belongs to another cluster; else empty. */
         String foreign = "";
+
+        /** Its refusal if it had no room for this client at the last attempt; else empty. */
+        String full = "";
 
         /** Whether no process listened there at the last attempt. */
         boolean refuses;

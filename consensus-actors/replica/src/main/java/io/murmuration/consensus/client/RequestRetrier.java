@@ -13,6 +13,7 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.Response.Failed;
 import io.murmuration.consensus.exchange.Response.NotLeader;
 import io.murmuration.consensus.session.IdMap;
+import io.murmuration.consensus.wire.Handshake;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -279,8 +280,9 @@ final class RequestRetrier {
 
     private void redirected(Call call, Endpoint from, String hint, long nowNanos) {
         detachFromEndpoint(call);
-        noteError(call, from.name + " is not the leader");
         Endpoint leader = hint.isEmpty() ? null : leaderTracker.endpoint(hint);
+        String full = leader == null ? "" : leader.full;
+        noteError(call, full.isEmpty() ? from.name + " is not the leader" : "no connection to " + hint + ": " + full);
         leaderless = leader == null || leader == from;
         leaderTracker.notLeader(from, leader);
         if (call.route == Call.Route.NEAREST) {
@@ -377,11 +379,12 @@ final class RequestRetrier {
     void lost(String name, boolean refused, String why, long nowNanos) {
         Endpoint endpoint = leaderTracker.endpoint(name);
         leaderTracker.lost(endpoint, nowNanos);
+        endpoint.full = Handshake.isFull(why) ? why : "";
         CallQueue cut = new CallQueue();
         cut.takeAll(endpoint.pending);
         for (@Nullable Call call = cut.first(); call != null; call = cut.first()) {
             detachFromEndpoint(call);
-            call.maybeExecuted |= !refused;
+            call.maybeExecuted |= !refused && endpoint.full.isEmpty();
             noteError(call, "no connection to " + name + ": " + why);
             call.nextEndpoint = leaderTracker.indexAfter(endpoint);
             if (call.mayBeDone() && !call.isRepeatable()) {

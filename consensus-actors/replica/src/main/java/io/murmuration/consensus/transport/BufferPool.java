@@ -5,10 +5,13 @@ import io.murmuration.consensus.wire.PacketCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * A pool of direct buffers. Small buffers have one size. Large ones have at most twice the
- * requested size, since every connection may hold two. For one thread.
+ * requested size, since every connection may hold two. It counts what it has lent, so that
+ * thousands of connections do not hold one each. For one thread.
  */
 final class BufferPool {
 
@@ -18,6 +21,16 @@ final class BufferPool {
     private static final int SMALL_KEPT = 32;
     private static final int LARGE_KEPT = 2;
 
+    private static final int SCRATCH_BYTES = 256 << 10;
+
+    /** From so many lent bytes on, clients wait for a buffer to receive a large frame. */
+    static final long SCARCE_BYTES = 16 << 20;
+
+    /** What a socket is read into. It is empty between two calls. */
+    final ByteBuffer scratch = ByteBuffer.allocateDirect(SCRATCH_BYTES);
+
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
+    private long lentBytes;
     private final ArrayDeque<ByteBuffer> small = new ArrayDeque<>();
     private final ArrayDeque<ByteBuffer> large = new ArrayDeque<>();
 
@@ -27,9 +40,35 @@ final class BufferPool {
      * @param bytes at most {@link #LARGE_BYTES}
      */
     ByteBuffer take(int bytes) {
-        if (bytes > SMALL_BYTES) {
-            return takeLarge(bytes);
-        }
+        ByteBuffer buffer = bytes > SMALL_BYTES ? takeLarge(bytes) : takeSmall();
+        lentBytes += buffer.capacity();
+        return buffer;
+    }
+
+    /** Returns whether a buffer can be lent for a whole turn, to save a little work. */
+    boolean hasSpare() {
+        return lentBytes < (long) SMALL_KEPT * SMALL_BYTES;
+    }
+
+    boolean isScarce() {
+        return lentBytes >= SCARCE_BYTES;
+    }
+
+    /** Returns whether responses that are not read hold so much that no more should be made. */
+    boolean isExhausted() {
+        return lentBytes >= 2 * SCARCE_BYTES;
+    }
+
+    /** Runs {@code taker} when buffers are no longer scarce, after those that wait already. */
+    void await(Runnable taker) {
+        waiting.add(taker);
+    }
+
+    void cancel(Runnable taker) {
+        waiting.remove(taker);
+    }
+
+    private ByteBuffer takeSmall() {
         ByteBuffer kept = small.pollFirst();
         return kept != null ? kept.clear() : ByteBuffer.allocateDirect(SMALL_BYTES);
     }
@@ -47,8 +86,21 @@ final class BufferPool {
         return ByteBuffer.allocateDirect(Math.min(size, LARGE_BYTES));
     }
 
-    /** Returns a buffer to the pool. */
+    /** Returns a buffer to the pool. One in the heap is not from here, and is ignored. */
     void give(ByteBuffer buffer) {
+        if (!buffer.isDirect()) {
+            return;
+        }
+        lentBytes -= buffer.capacity();
+        keep(buffer);
+        while (!isScarce() && !waiting.isEmpty()) {
+            Runnable first = waiting.iterator().next();
+            waiting.remove(first);
+            first.run();
+        }
+    }
+
+    private void keep(ByteBuffer buffer) {
         if (buffer.capacity() == SMALL_BYTES) {
             if (small.size() < SMALL_KEPT) {
                 small.addFirst(buffer);

@@ -24,6 +24,9 @@ public interface ByteStream {
         /** The certificate of the other side is not accepted. The reason may still be sent. */
         void refused(String why);
 
+        /** The handshake is not finished, and the other side says that it is a node. */
+        default void announced() {}
+
         /** There may be something to read, although the socket is not ready. */
         void resumed();
 

@@ -11,6 +11,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         /** The certificate of the other side is not accepted. */
         void refused(String why);
 
+        /** See {@link ByteStream.Owner#announced}. */
+        default void announced() {}
+
         void link(LinkFrame frame);
 
         void ping();
@@ -50,6 +54,9 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     private static final int READS_PER_TURN = 4;
     private static final int WRITES_PER_TURN = 8;
 
+    /** The beginning of a frame up to this size may be kept without a buffer of the pool. */
+    private static final int SHORT_BYTES = LinkCodec.GREETING_BYTES_MAX + LinkCodec.PREFIX_BYTES;
+
     private final SocketShared shared;
     private final SocketChannel channel;
     private final SelectionKey key;
@@ -58,10 +65,13 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     private final long staleNanos;
     private final Owner owner;
     private final Runnable flush = this::flush;
+    private final Runnable takeBuffer = this::takeBuffer;
     private int maxFrameBytes = LinkCodec.GREETING_BYTES_MAX;
     private @Nullable ByteBuffer out; // being filled or, while draining, being written
     private boolean draining;
     private @Nullable ByteBuffer partial; // the beginning of a frame
+    private int awaitedBytes; // of that frame, while it waits for a buffer; else 0
+    private boolean rationed;
     private boolean flushing;
     private boolean open = true;
     private boolean closing;
@@ -111,8 +121,13 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     }
 
     @Override
+    public void announced() {
+        owner.announced();
+    }
+
+    @Override
     public void resumed() {
-        if (open && mayRead) {
+        if (open && mayRead && awaitedBytes == 0) {
             interest(SelectionKey.OP_READ, true);
             read();
         }
@@ -128,6 +143,16 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         maxFrameBytes = shared.maxFrameBytes;
         mayWrite = true;
         flushLater();
+    }
+
+    /** Lets large frames of this connection wait while buffers are scarce. */
+    void ration() {
+        rationed = true;
+    }
+
+    /** Returns whether it holds a buffer for a frame, and nothing has arrived since that time. */
+    boolean stallsSince(long nanos) {
+        return partial != null && partial.isDirect() && lastHeardNanos - nanos < 0;
     }
 
     boolean isOpen() {
@@ -160,7 +185,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     boolean send(Packet packet, int sizeBytes) {
         ByteBuffer target = out;
         boolean direct = mayWrite && !draining && queue.isEmpty();
-        if (direct && target == null) {
+        if (direct && target == null && shared.pool.hasSpare()) {
             target = shared.pool.take(sizeBytes + LinkCodec.PREFIX_BYTES);
             out = target;
         }
@@ -203,7 +228,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     /** Stops or resumes reading. */
     void reading(boolean wanted) {
         mayRead = wanted;
-        interest(SelectionKey.OP_READ, wanted);
+        interest(SelectionKey.OP_READ, wanted && awaitedBytes == 0);
         if (wanted && stream.hasMore()) {
             shared.loop.execute(this::resumed);
         }
@@ -237,9 +262,11 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     private @Nullable ByteBuffer room(int bytes) {
         ByteBuffer target = out;
         if (target == null) {
-            target = shared.pool.take(bytes);
-            out = target;
+            target = shared.pool.hasSpare() ? shared.pool.take(bytes) : ByteBuffer.allocate(bytes);
+        } else if (!draining && !target.isDirect() && target.remaining() < bytes) {
+            target = ByteBuffer.allocate(2 * target.position() + bytes).put(target.flip());
         }
+        out = target;
         return draining || target.remaining() < bytes ? null : target;
     }
 
@@ -337,8 +364,8 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
 
     private void read() {
         try {
-            for (int i = 0; i < READS_PER_TURN && open; i++) {
-                ByteBuffer buffer = partial != null ? partial : shared.scratch.clear();
+            for (int i = 0; i < READS_PER_TURN && open && awaitedBytes == 0; i++) {
+                ByteBuffer buffer = partial != null ? partial : scratch();
                 int count = stream.read(buffer);
                 if (count < 0) {
                     fail("closed by the peer");
@@ -369,6 +396,15 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
             SocketShared.LOG.warn("malformed packet, connection closed: peer={} why={}", channel, e.getMessage());
             fail("the peer sent a malformed packet: " + e.getMessage());
         }
+    }
+
+    private ByteBuffer scratch() {
+        ByteBuffer scratch = shared.pool.scratch.clear();
+        return mayBorrow() ? scratch : scratch.limit(SHORT_BYTES);
+    }
+
+    private boolean mayBorrow() {
+        return mayWrite && !(rationed && shared.pool.isScarce());
     }
 
     /** Passes on all complete frames, and keeps the rest. */
@@ -445,12 +481,28 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         } else if (former != null && former.capacity() >= wanted) {
             former.compact();
             return;
-        } else {
+        } else if (mayBorrow()) {
             partial = shared.pool.take(wanted).put(buffer);
+        } else if (wanted <= SHORT_BYTES) {
+            partial = ByteBuffer.allocate(wanted).put(buffer);
+        } else {
+            partial = ByteBuffer.allocate(buffer.remaining()).put(buffer);
+            awaitedBytes = wanted;
+            interest(SelectionKey.OP_READ, false);
+            shared.pool.await(takeBuffer);
         }
         if (former != null) {
             shared.pool.give(former);
         }
+    }
+
+    private void takeBuffer() {
+        partial = shared.pool
+                .take(awaitedBytes)
+                .put(Objects.requireNonNull(partial).flip());
+        awaitedBytes = 0;
+        lastHeardNanos = System.nanoTime();
+        reading(mayRead);
     }
 
     private void interest(int operation, boolean wanted) {
@@ -475,6 +527,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     private void abort() {
         open = false;
         SocketShared.closeQuietly(channel);
+        shared.pool.cancel(takeBuffer);
         if (out != null) {
             shared.pool.give(out);
             out = null;

@@ -73,6 +73,8 @@ public final class EventLoop extends AbstractExecutorService {
     private final ArrayDeque<Runnable> afterEnd = new ArrayDeque<>();
     private final AtomicLong turns = new AtomicLong(1);
     private long timerOrder;
+    private @Nullable BufferPool buffers;
+    private @Nullable TlsBuffers tls;
     private volatile boolean stopping;
 
     private EventLoop(ThreadFactory threads, long spinNanos) {
@@ -161,6 +163,22 @@ public final class EventLoop extends AbstractExecutorService {
     /** Runs {@code task} after all tasks for the end of this turn. */
     void afterEndOfTurn(Runnable task) {
         afterEnd.add(task);
+    }
+
+    /** Returns the buffers that the connections of this loop share. */
+    BufferPool buffers() {
+        if (buffers == null) {
+            buffers = new BufferPool();
+        }
+        return buffers;
+    }
+
+    /** Returns what the TLS streams of this loop's transports share. */
+    TlsBuffers tls() {
+        if (tls == null) {
+            tls = new TlsBuffers();
+        }
+        return tls;
     }
 
     /** Calls {@code handler} whenever the channel is ready for one of these operations. */

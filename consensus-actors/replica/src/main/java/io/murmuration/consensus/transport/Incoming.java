@@ -1,6 +1,7 @@
 package io.murmuration.consensus.transport;
 
 import io.murmuration.consensus.api.Caller;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
@@ -30,6 +31,11 @@ final class Incoming implements Connection.Owner {
     private final String host;
     private final SelectionKey key;
     private boolean greeted;
+
+    /** Whether it has no place, and its first requests decide if another client gives way. */
+    private boolean onTrial;
+
+    private boolean writes;
     private boolean ofObserver;
     private boolean paused;
     private @Nullable Subject peer;
@@ -62,7 +68,7 @@ final class Incoming implements Connection.Owner {
                 encryption == null
                         ? ByteStream.plain(channel)
                         : TlsStream.accepting(
-                                shared.loop, shared.tls(), encryption.keys().current(), channel));
+                                shared.loop, shared.loop.tls(), encryption.keys().current(), channel));
     }
 
     @Override
@@ -73,6 +79,34 @@ final class Incoming implements Connection.Owner {
     @Override
     public void refused(String why) {
         refuse(why);
+    }
+
+    @Override
+    public void announced() {
+        shared.places.announced(this);
+    }
+
+    /** Reads what has arrived, without waiting for the turn of this connection. */
+    void readNow() {
+        if (key.isValid() && (key.interestOps() & SelectionKey.OP_READ) != 0) {
+            connection.resumed();
+        }
+    }
+
+    /** Closes a connection that has no place, since newer ones need the room. */
+    void dismiss() {
+        if (onTrial) {
+            refuseClient();
+        } else {
+            shared.counts.handshakesRefused++;
+            shared.refusals.refused("too many handshakes are unfinished, so the oldest give way", System.nanoTime());
+            end("too many handshakes");
+        }
+    }
+
+    private void refuseClient() {
+        shared.counts.clientsRefused++;
+        refuse(shared.handshake.full(shared.places.whyFull()));
     }
 
     /** Tells the peer why, and closes the connection. */
@@ -115,6 +149,10 @@ final class Incoming implements Connection.Owner {
             end("handshake timed out");
             return;
         }
+        if (onTrial && nowNanos - deadlineNanos >= 0) {
+            refuseClient();
+            return;
+        }
         long silence = shared.settings.patience().pingInterval().toNanos()
                 * (ofObserver ? 3 * Outgoing.OBSERVER_PING_FACTOR : SILENT_INTERVALS);
         boolean silent = nowNanos - connection.lastHeardNanos() > silence;
@@ -123,9 +161,11 @@ final class Incoming implements Connection.Owner {
             return;
         }
         long patience = shared.settings.patience().silenceLimit().toNanos();
-        boolean stuck = !queue.isEmpty() && nowNanos - connection.lastProgressNanos() > patience;
-        if (stuck && !transport.hasRoomForAnswers()) {
+        boolean stuck = (!queue.isEmpty() || connection.isBlocked()) && nowNanos - connection.lastProgressNanos() > patience;
+        if (stuck && (!transport.hasRoomForAnswers() || shared.pool.isScarce())) {
             end("the peer stopped reading its responses, and other connections need the memory");
+        } else if (shared.pool.isScarce() && connection.stallsSince(nowNanos - patience)) {
+            end("the peer stopped within a frame, and other connections need the memory");
         }
     }
 
@@ -139,25 +179,7 @@ final class Incoming implements Connection.Owner {
     @Override
     public void link(LinkFrame frame) {
         if (frame instanceof LinkFrame.Greeting greeting && !greeted) {
-            String stranger = PeerNames.refusalOf(shared.settings.encryption(), peer, greeting);
-            if (stranger != null) {
-                refuse(stranger);
-                return;
-            }
-            LinkFrame answer = shared.handshake.answer(greeting);
-            ofObserver = greeting.lane() == Lane.OBSERVER.number();
-            connection.send(ofObserver && answer instanceof LinkFrame.Welcome welcome ? forObserver(welcome) : answer);
-            if (answer instanceof LinkFrame.Refused refused) {
-                shared.counts.handshakesRefused++;
-                shared.refusals.refused(refused.why(), System.nanoTime());
-                end("refused");
-                return;
-            }
-            greeted = true;
-            node = greeting.node();
-            id = transport.enter(connection, this);
-            shared.counts.connectionsOpened++;
-            connection.handshakeDone();
+            greet(greeting);
         } else if (frame instanceof LinkFrame.Identify identify) {
             String foreign = shared.handshake.foreign(identify.clusterId());
             if (foreign != null) {
@@ -166,6 +188,81 @@ final class Incoming implements Connection.Owner {
         } else if (frame instanceof LinkFrame.Refused refused) {
             end("refused: " + refused.why());
         }
+    }
+
+    private void greet(LinkFrame.Greeting greeting) {
+        String stranger = PeerNames.refusalOf(shared.settings.encryption(), peer, greeting);
+        LinkFrame answer = stranger == null ? shared.handshake.answer(greeting) : new LinkFrame.Refused(stranger);
+        if (answer instanceof LinkFrame.Refused refused) {
+            refuse(refused.why());
+            return;
+        }
+        Places.Kind kind = kindOf(greeting);
+        if (!shared.places.admit(this, kind, greeting.node())) {
+            if (kind == Places.Kind.REPLICA) {
+                refuse("node " + shared.handshake.node() + " has " + Places.MAX_OF_REPLICAS
+                        + " connections of replicas: give some nodes the role client");
+                return;
+            }
+            onTrial = shared.places.hasReader() && shared.receiver.leads();
+            if (!onTrial) {
+                refuseClient();
+                return;
+            }
+        }
+        if (kind != Places.Kind.REPLICA) {
+            connection.ration();
+        }
+        ofObserver = kind == Places.Kind.REPLICA && greeting.lane() == Lane.OBSERVER.number();
+        connection.send(ofObserver && answer instanceof LinkFrame.Welcome welcome ? forObserver(welcome) : answer);
+        greeted = true;
+        node = greeting.node();
+        id = transport.enter(connection, this);
+        shared.counts.connectionsOpened++;
+        connection.handshakeDone();
+    }
+
+    private Places.Kind kindOf(LinkFrame.Greeting greeting) {
+        if (peer != null && peer.kind() == Subject.Kind.USER) {
+            return Places.Kind.CLIENT;
+        }
+        if (greeting.lane() != Lane.CLIENT.number()) {
+            return Places.Kind.REPLICA;
+        }
+        return greeting.anyCluster() ? Places.Kind.CLIENT : Places.Kind.MEMBER;
+    }
+
+    /** Ends the trial: returns whether this client has got a place for these requests. */
+    private boolean claimsPlace(List<Packet> packets) {
+        onTrial = false;
+        if (shared.places.admit(this, Places.Kind.CLIENT, node)) {
+            return true;
+        }
+        Incoming reader = packets.stream().anyMatch(Incoming::needsLeader) ? shared.places.displace(this) : null;
+        (reader == null ? this : reader).refuseClient();
+        return reader != null;
+    }
+
+    private static boolean needsLeader(Packet packet) {
+        Request request = requestOf(packet);
+        if (request instanceof Request.Query query) {
+            return !(query.mode() instanceof ReadMode.AtLeast || query.mode() instanceof ReadMode.Stale);
+        }
+        return !(request instanceof Request.OpenWatch
+                || request instanceof Request.AckWatch
+                || request instanceof Request.CancelWatch);
+    }
+
+    private static boolean mayChange(Packet packet) {
+        Request request = requestOf(packet);
+        return needsLeader(packet) && !(request instanceof Request.Query || request instanceof Request.DescribeGroup);
+    }
+
+    private static @Nullable Request requestOf(Packet packet) {
+        if (packet instanceof Packet.Ask ask) {
+            return ask.request() instanceof Request.AsUser as ? as.request() : ask.request();
+        }
+        return null;
     }
 
     private LinkFrame forObserver(LinkFrame.Welcome welcome) {
@@ -184,6 +281,13 @@ final class Incoming implements Connection.Owner {
 
     @Override
     public void received(List<Packet> packets) {
+        if (onTrial && (!connection.isOpen() || !claimsPlace(packets))) {
+            return;
+        }
+        if (!writes && packets.stream().anyMatch(Incoming::mayChange)) {
+            writes = true;
+            shared.places.writes(this);
+        }
         Subject user = peer != null && peer.kind() == Subject.Kind.USER ? peer : null;
         if (user == null) {
             noteCommands(packets);

@@ -23,7 +23,13 @@ public final class Listener implements EventLoop.Handler {
         SocketChannel accept() throws IOException;
     }
 
+    /** The backlog to ask for. The system lowers it to its own limit. */
+    public static final int BACKLOG = 65_535;
+
     static final long PAUSE_NANOS = 100_000_000;
+
+    /** Connections accepted in one turn, so that a crowd delays no heartbeat. */
+    static final int ACCEPTS_PER_TURN = 256;
 
     private final EventLoop loop;
     private final Source source;
@@ -39,10 +45,12 @@ public final class Listener implements EventLoop.Handler {
     @Override
     public void ready(SelectionKey key) {
         try {
-            SocketChannel channel = source.accept();
-            while (channel != null) {
+            for (int i = 0; i < ACCEPTS_PER_TURN; i++) {
+                SocketChannel channel = source.accept();
+                if (channel == null) {
+                    break;
+                }
                 consumer.accept(channel);
-                channel = source.accept();
             }
             failing = false;
         } catch (IOException e) {

@@ -195,6 +195,10 @@ final class Outgoing implements Connection.Owner {
     public void link(LinkFrame frame) {
         if (frame instanceof LinkFrame.Refused refused) {
             failures = Integer.SIZE;
+            probes = 0;
+            if (Handshake.isFull(refused.why())) {
+                shared.refusals.refused(refused.why(), System.nanoTime());
+            }
             fail("refused: " + refused.why(), false);
         } else if (frame instanceof LinkFrame.Welcome welcome && state == State.GREETING) {
             boolean known = welcome.version() >= Handshake.OLDEST_VERSION && welcome.version() <= PacketCodec.VERSION;
@@ -278,6 +282,11 @@ final class Outgoing implements Connection.Owner {
                 lost("silent for " + shared.settings.patience().silenceLimit().toMillis() + " ms");
                 return;
             }
+        }
+        if (lane == Lane.CLIENT && isUsed && !asked && current.lastHeardNanos() - current.lastProgressNanos() > 0) {
+            // A response has shown what a ping would.
+            isUsed = false;
+            pingNanos = current.lastProgressNanos();
         }
         int factor = observed != null ? OBSERVER_PING_FACTOR : IDLE_PING_FACTOR;
         long interval = shared.settings.patience().pingInterval().toNanos() * (isUsed ? 1 : factor);

@@ -2,6 +2,7 @@ package io.murmuration.consensus.transport;
 
 import io.murmuration.membership.member.Binding;
 import io.murmuration.security.LiveKeys;
+import io.murmuration.security.internal.OpenFiles;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,9 @@ public record SocketSettings(
         @Nullable Encryption encryption) {
 
     private static final int MAX_NAME_LENGTH = 255;
-    private static final int MAX_INCOMING = 16_384;
+
+    /** The highest limit of clients. */
+    public static final int MAX_CLIENTS = 1_000_000;
 
     /**
      * How connections are encrypted.
@@ -41,20 +44,25 @@ public record SocketSettings(
      *
      * @param queueBytes that may wait for one lane of one peer. More: longer stalls without loss
      * @param answerBytes of responses that may wait for one client before its connection is closed
-     * @param maxIncoming incoming connections
+     * @param maxClients connections of clients that are not members
+     * @param files from which each of these takes one
      */
-    public record Bounds(long queueBytes, long answerBytes, int maxIncoming) {
+    public record Bounds(long queueBytes, long answerBytes, int maxClients, OpenFiles files) {
 
-        public static final Bounds DEFAULT = new Bounds(16 << 20, 64 << 20, 1_024);
+        public static final Bounds DEFAULT = new Bounds(16 << 20, 64 << 20, 16_384);
+
+        /** Creates limits within the files of this process. */
+        public Bounds(long queueBytes, long answerBytes, int maxClients) {
+            this(queueBytes, answerBytes, maxClients, OpenFiles.ofProcess());
+        }
 
         public Bounds {
             if (queueBytes < 1 || answerBytes < 1) {
                 throw new IllegalArgumentException(
                         "queueBytes = " + queueBytes + ", answerBytes = " + answerBytes + ": must be at least 1");
             }
-            if (maxIncoming < 1 || maxIncoming > MAX_INCOMING) {
-                throw new IllegalArgumentException(
-                        "maxIncoming = " + maxIncoming + ": must be from 1 to " + MAX_INCOMING);
+            if (maxClients < 1 || maxClients > MAX_CLIENTS) {
+                throw new IllegalArgumentException("maxClients = " + maxClients + ": must be from 1 to " + MAX_CLIENTS);
             }
         }
     }

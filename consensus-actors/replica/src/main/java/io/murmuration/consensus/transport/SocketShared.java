@@ -5,10 +5,8 @@ import io.murmuration.consensus.wire.LinkCodec;
 import io.murmuration.consensus.wire.PacketCodec;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +15,6 @@ final class SocketShared {
 
     static final Logger LOG = LoggerFactory.getLogger(SocketTransport.class);
 
-    private static final int SCRATCH_BYTES = 256 << 10;
-
     final RefusalLog refusals = new RefusalLog(LOG);
     final EventLoop loop;
     final SocketSettings settings;
@@ -26,12 +22,12 @@ final class SocketShared {
     final Handshake handshake;
     final PacketCodec packets = new PacketCodec();
     final LinkCodec links = new LinkCodec();
-    final BufferPool pool = new BufferPool();
+    final BufferPool pool;
 
     /** Responses that wait on all incoming connections. */
     final OutQueue.Total answersWaiting = new OutQueue.Total();
 
-    final ByteBuffer scratch = ByteBuffer.allocateDirect(SCRATCH_BYTES);
+    final Places<Incoming> places;
     final Outages outages = new Outages();
     final TransportCounts counts = new TransportCounts();
     final int maxFrameBytes = PacketCodec.MAX_BYTES;
@@ -45,23 +41,14 @@ final class SocketShared {
     /** The uid of this process; 0 until it is known. */
     long uid;
 
-    private @Nullable TlsBuffers tls;
-
     SocketShared(EventLoop loop, SocketSettings settings, Transport.Receiver receiver) {
         this.loop = loop;
         this.settings = settings;
         this.receiver = receiver;
         this.handshake = new Handshake(settings.cluster(), settings.node(), settings.anyCluster());
-    }
-
-    /** Returns what the TLS streams share. */
-    TlsBuffers tls() {
-        TlsBuffers known = tls;
-        if (known == null) {
-            known = new TlsBuffers();
-            tls = known;
-        }
-        return known;
+        this.pool = loop.buffers();
+        this.places =
+                new Places<>(settings.bounds().maxClients(), settings.bounds().files());
     }
 
     static void closeQuietly(Closeable resource) {

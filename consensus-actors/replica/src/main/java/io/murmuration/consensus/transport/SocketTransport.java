@@ -13,12 +13,14 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -34,18 +36,19 @@ import org.jspecify.annotations.Nullable;
 public final class SocketTransport implements Transport {
 
     private static final long SWEEP_NANOS = 250_000_000;
-    private static final int ACCEPT_BACKLOG = 256;
     private static final int LANES = Lane.values().length;
-    private static final int SLOT_BITS = 16;
+    private static final int SLOT_BITS = 22;
 
     private final SocketShared shared;
     private final @Nullable ServerSocketChannel server;
     private final String endpoint;
     private final RandomGenerator random = new SplittableRandom();
     private final KnownEndpoints<@Nullable Outgoing[]> peers = new KnownEndpoints<>(SocketTransport::areIdle);
-    private final List<Incoming> incoming = new ArrayList<>();
+    private final Set<Incoming> incoming = new LinkedHashSet<>();
     private final Map<Map.Entry<NodeId, String>, Outgoing> observed = new HashMap<>();
     private @Nullable Slot[] slots = new Slot[16];
+    private final ArrayDeque<Integer> freeSlots = new ArrayDeque<>();
+    private int usedSlots;
     private long serial;
     private boolean open = true;
     private OwnPort.@Nullable Port ownPort;
@@ -79,7 +82,7 @@ public final class SocketTransport implements Transport {
                         new InetSocketAddress(
                                 settings.binding().bindHost(),
                                 settings.binding().bindPort()),
-                        ACCEPT_BACKLOG);
+                        Listener.BACKLOG);
                 int bound = ((InetSocketAddress) server.getLocalAddress()).getPort();
                 int port = settings.binding().advertisePort() == 0
                         ? bound
@@ -227,7 +230,7 @@ public final class SocketTransport implements Transport {
     @Override
     public boolean hasRoomForAnswers() {
         long own = ownPort == null ? 0 : ownPort.queuedBytes();
-        return own + shared.answersWaiting.bytes() <= shared.settings.bounds().answerBytes() / 2;
+        return own + shared.answersWaiting.bytes() <= shared.settings.bounds().answerBytes() / 2 && !shared.pool.isExhausted();
     }
 
     @Override
@@ -255,6 +258,11 @@ public final class SocketTransport implements Transport {
     @Override
     public long connectionsLost() {
         return shared.counts.connectionsLost;
+    }
+
+    @Override
+    public ClientPlaces clients() {
+        return new ClientPlaces(shared.places.clients(), shared.places.limit(), shared.counts.clientsRefused);
     }
 
     /** Returns the settings with which it was opened. */
@@ -291,6 +299,7 @@ public final class SocketTransport implements Transport {
         }
         for (Incoming connection : incoming) {
             connection.close();
+            shared.places.left(connection);
         }
         observe(Map.of(), (process, refuses) -> {});
         peers.clear();
@@ -314,10 +323,7 @@ public final class SocketTransport implements Transport {
 
     /** Registers a connection; returns its id. */
     long enter(Connection connection, @Nullable Incoming from) {
-        int place = 0;
-        while (place < slots.length && slots[place] != null) {
-            place++;
-        }
+        int place = freeSlots.isEmpty() ? usedSlots++ : freeSlots.pop();
         if (place == slots.length) {
             slots = Arrays.copyOf(slots, 2 * slots.length);
         }
@@ -328,28 +334,39 @@ public final class SocketTransport implements Transport {
 
     /** Removes a connection. */
     void exit(long id) {
-        slots[(int) (id & ((1 << SLOT_BITS) - 1))] = null;
+        int place = (int) (id & ((1 << SLOT_BITS) - 1));
+        slots[place] = null;
+        freeSlots.push(place);
     }
 
     void left(Incoming connection) {
         incoming.remove(connection);
+        shared.places.left(connection);
     }
 
     private void accepted(SocketChannel channel) {
-        if (incoming.size() >= shared.settings.bounds().maxIncoming()) {
-            shared.counts.handshakesRefused++;
-            SocketShared.closeQuietly(channel);
-            return;
-        }
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             SelectionKey key = shared.loop.register(channel, SelectionKey.OP_READ, ready -> {});
             Incoming connection = new Incoming(this, shared, key);
             incoming.add(connection);
+            shared.places.arrived(connection);
             connection.start(channel);
+            dismissSurplus();
         } catch (IOException e) {
             SocketShared.LOG.debug("connection closed before it was served: channel={}", channel, e);
             SocketShared.closeQuietly(channel);
+        }
+    }
+
+    /** Closes the oldest unfinished handshakes, until there is room for the others. */
+    private void dismissSurplus() {
+        for (Incoming oldest = shared.places.surplus(); oldest != null; oldest = shared.places.surplus()) {
+            // Its greeting may have arrived, and not have had its turn.
+            oldest.readNow();
+            if (oldest == shared.places.surplus()) {
+                oldest.dismiss();
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.murmuration.security.key.Subject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,12 @@ public final class TlsStream implements ByteStream {
     /** The first byte of a connection with TLS. */
     static final int HANDSHAKE_RECORD = 22;
 
+    /**
+     * A node offers this application protocol, which is never chosen. The other side sees it before
+     * it calculates anything, and lets the handshake go first. It proves nothing.
+     */
+    private static final String OF_NODE = "murmuration-node";
+
     private static final int RECORD_HEAD = 5;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -52,6 +60,7 @@ public final class TlsStream implements ByteStream {
     private Stage stage;
     private boolean busy; // the helper thread has the engine
     private boolean ended;
+    private Calculations.Rank rank = Calculations.Rank.NEW;
     private @Nullable Owner owner;
     private byte @Nullable [] records; // received, not read yet
     private @Nullable ByteBuffer content; // read, but the reader had no room
@@ -68,7 +77,15 @@ public final class TlsStream implements ByteStream {
 
     /** Returns the stream of the side that connects to {@code endpoint}. */
     static TlsStream connecting(SocketShared shared, LiveKeys.Version keys, SocketChannel channel, String endpoint) {
-        return new TlsStream(shared.loop, shared.tls(), channel, Tls.client(keys.context(), endpoint), keys.keys());
+        SSLEngine engine = Tls.client(keys.context(), endpoint);
+        if (!shared.settings.anyCluster()) {
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {OF_NODE});
+            engine.setSSLParameters(parameters);
+        }
+        TlsStream stream = new TlsStream(shared.loop, shared.loop.tls(), channel, engine, keys.keys());
+        stream.rank = Calculations.Rank.NODE;
+        return stream;
     }
 
     /** Returns the stream of the side that accepts. */
@@ -107,7 +124,7 @@ public final class TlsStream implements ByteStream {
         } else if (!busy) {
             ByteBuffer received = receive();
             if (stage == Stage.FIRST_BYTE && received.hasRemaining()) {
-                begin(received.get(received.position()) == HANDSHAKE_RECORD);
+                begin(received);
             }
             if (stage == Stage.PLAIN) {
                 give(received, into);
@@ -130,9 +147,14 @@ public final class TlsStream implements ByteStream {
         return received.flip();
     }
 
-    private void begin(boolean encrypted) throws IOException {
+    private void begin(ByteBuffer first) throws IOException {
+        boolean encrypted = first.get(first.position()) == HANDSHAKE_RECORD;
         stage = encrypted ? Stage.HANDSHAKE : Stage.PLAIN;
         if (encrypted) {
+            if (new String(first.array(), 0, first.limit(), StandardCharsets.ISO_8859_1).contains(OF_NODE)) {
+                rank = Calculations.Rank.NODE;
+                told(Owner::announced);
+            }
             engine.beginHandshake();
         } else {
             told(each -> each.secured(null));
@@ -250,7 +272,9 @@ public final class TlsStream implements ByteStream {
     /** Runs a calculation on the helper thread, and its result on the loop's. */
     private void help(Supplier<Runnable> calculation) {
         busy = true;
-        buffers.helper().execute(() -> {
+        Calculations.Rank now = rank;
+        rank = now == Calculations.Rank.NEW ? Calculations.Rank.BEGUN : now;
+        buffers.calculations.add(now, channel, () -> {
             Runnable next;
             try {
                 next = calculation.get();

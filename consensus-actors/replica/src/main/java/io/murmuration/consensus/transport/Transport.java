@@ -1,5 +1,6 @@
 package io.murmuration.consensus.transport;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.member.NodeId;
 import java.util.List;
@@ -29,6 +30,12 @@ public interface Transport extends AutoCloseable {
         /** Responses to packets that were sent to that endpoint have arrived, in order. */
         default void answered(String endpoint, List<Packet> packets) {
             received(0, packets);
+        }
+
+        /** Returns whether this node leads a group, so that no other can take its writes. */
+        @InternalApi
+        default boolean leads() {
+            return false;
         }
 
         /** An incoming connection was closed. */
@@ -103,6 +110,12 @@ public interface Transport extends AutoCloseable {
     /** Returns how many connections were lost since the transport was opened. */
     default long connectionsLost() {
         return 0;
+    }
+
+    /** Returns how many clients are connected, and how many may be. */
+    @InternalApi
+    default ClientPlaces clients() {
+        return ClientPlaces.NONE;
     }
 
     @Override

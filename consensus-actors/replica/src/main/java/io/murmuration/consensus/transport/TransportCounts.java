@@ -13,6 +13,7 @@ final class TransportCounts {
     long unknownKinds;
     long malformed;
     long handshakesRefused;
+    long clientsRefused;
     long connectionsOpened;
     long connectionsLost;
     long dialsFailed;

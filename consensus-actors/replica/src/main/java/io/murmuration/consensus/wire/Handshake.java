@@ -20,6 +20,9 @@ public final class Handshake {
     /** Precedes the id of the later cluster in a refusal; a comma follows the id. */
     private static final String RECOVERED_AS = " was recovered as ";
 
+    /** Part of every refusal for lack of room; the client looks for it. */
+    private static final String FULL = " has no room for more clients";
+
     private final String cluster;
     private final String node;
     private final boolean anyCluster;
@@ -49,6 +52,16 @@ public final class Handshake {
     /** Returns whether a refusal is about the cluster, not about the release. */
     public static boolean isOfWrongCluster(String why) {
         return why.contains(WRONG_CLUSTER);
+    }
+
+    /** Returns whether a refusal is for lack of room: the connection has changed nothing then. */
+    public static boolean isFull(String why) {
+        return why.contains(FULL);
+    }
+
+    /** Returns the refusal of a client for which this node has no room. */
+    public String full(String why) {
+        return "node " + node + FULL + ": " + why;
     }
 
     /** Returns the recovered clusters that the refusals in a text name. */

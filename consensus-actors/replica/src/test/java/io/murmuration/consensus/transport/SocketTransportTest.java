@@ -16,13 +16,16 @@ import io.murmuration.consensus.transport.TestTransport.Received;
 import io.murmuration.consensus.transport.TestTransport.Unreachable;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.member.Binding;
+import io.murmuration.security.internal.OpenFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -303,15 +306,91 @@ class SocketTransportTest {
     }
 
     @Test
-    void connectionsBeyondTheLimitAreClosed() throws InterruptedException {
-        try (TestTransport small = new TestTransport(there().within(new Bounds(1 << 20, 1 << 20, 1)))) {
-            here.send(small, query(1));
+    void aFullPortTellsAClientWhyAndTakesReplicasAndMembers() throws InterruptedException {
+        try (TestTransport small = new TestTransport(there().within(new Bounds(1 << 20, 1 << 20, 1)));
+                TestTransport first = client("first");
+                TestTransport second = client("second")) {
+            first.send(small, query(1));
             small.next(Received.class);
+
+            second.send(small, query(2));
+            assertThat(second.next(Unreachable.class).why()).contains("no room for more clients", "max-clients");
+
+            here.send(small, heartbeat(1));
+            assertThat(small.next(Received.class).packet()).isEqualTo(heartbeat(1));
+            here.send(small, query(3));
+            assertThat(small.next(Received.class).packet()).isEqualTo(query(3));
+            assertThat(small.clients()).isEqualTo(new ClientPlaces(1, 1, 1));
+        }
+    }
+
+    @Test
+    void atAFullLeaderAReaderGivesWayToAWriterOnly() throws InterruptedException {
+        Packet write = new Packet.Ask(GROUP, new Request.CloseSession(2, 7));
+        try (TestTransport leader = new TestTransport(there().within(new Bounds(1 << 20, 1 << 20, 1)));
+                TestTransport reader = client("reader");
+                TestTransport watcher = client("watcher");
+                TestTransport writer = client("writer");
+                TestTransport late = client("late")) {
+            leader.lead();
+            reader.send(leader, query(1));
+            leader.next(Received.class);
+            watcher.send(leader, new Packet.Ask(GROUP, new Request.CancelWatch(1)));
+            assertThat(watcher.next(Unreachable.class).why()).contains("no room");
+
+            writer.send(leader, write);
+            assertThat(leader.next(Received.class).packet()).isEqualTo(write);
+            assertThat(reader.next(Unreachable.class).why()).contains("no room");
+
+            late.send(leader, write);
+            assertThat(late.next(Unreachable.class).why()).contains("no room");
+            assertThat(writer.heardNothing()).isTrue();
+        }
+    }
+
+    @Test
+    void silentConnectionsGiveWayToAReplica() throws IOException, InterruptedException {
+        List<Socket> silent = new ArrayList<>();
+        Bounds few = new Bounds(1 << 20, 1 << 20, 1, new OpenFiles(128));
+        try (TestTransport small = new TestTransport(there().within(few))) {
+            for (int i = 0; i < 50; i++) {
+                silent.add(new Socket(InetAddress.getLoopbackAddress(), port(small)));
+            }
 
             here.send(small, heartbeat(1));
 
-            assertThat(here.next(Unreachable.class).refused()).isFalse();
+            small.next(Received.class);
+            assertThat(small.stats().incoming()).isLessThanOrEqualTo(6);
+        } finally {
+            silent.forEach(SocketShared::closeQuietly);
         }
+    }
+
+    @Test
+    void whileBuffersAreScarceALargeRequestWaitsAndAReplicaDoesNot() throws InterruptedException {
+        List<ByteBuffer> held = there.ask(() -> {
+            List<ByteBuffer> taken = new ArrayList<>();
+            while (!there.loop().buffers().isScarce()) {
+                taken.add(there.loop().buffers().take(BufferPool.LARGE_BYTES));
+            }
+            return taken;
+        });
+        here.send(there, query(1));
+        there.answer(there.next(Received.class).connection(), large(1));
+        here.next(Received.class);
+
+        here.send(there, new Packet.Ask(GROUP, new Request.Command(2, 0, 0, 0, new byte[100_000], false)));
+        here.send(there, heartbeat(1));
+        assertThat(there.next(Received.class).packet()).isEqualTo(heartbeat(1));
+        assertThat(there.heardNothing()).isTrue();
+
+        there.loop().execute(() -> held.forEach(there.loop().buffers()::give));
+        assertThat(((Packet.Ask) there.next(Received.class).packet()).request().id())
+                .isEqualTo(2);
+    }
+
+    private TestTransport client(String name) {
+        return new TestTransport(settings("flock", name).toAnyCluster());
     }
 
     @Test

@@ -32,6 +32,7 @@ final class TestTransport implements AutoCloseable {
     private final BlockingQueue<Told> told = new LinkedBlockingQueue<>();
     private final SocketTransport transport;
     private final String endpoint;
+    private volatile boolean leads;
 
     TestTransport(SocketSettings settings) {
         transport = ask(() -> SocketTransport.open(settings, receiver()));
@@ -49,6 +50,11 @@ final class TestTransport implements AutoCloseable {
             @Override
             public void received(long connection, List<Packet> packets) {
                 packets.forEach(packet -> told.add(new Received(connection, packet)));
+            }
+
+            @Override
+            public boolean leads() {
+                return leads;
             }
 
             @Override
@@ -111,6 +117,14 @@ final class TestTransport implements AutoCloseable {
     /** Closes all sockets without a word, as the operating system does after a crash. */
     void crash() {
         loop.shutdown();
+    }
+
+    void lead() {
+        leads = true;
+    }
+
+    ClientPlaces clients() {
+        return ask(transport::clients);
     }
 
     TransportStats stats() {

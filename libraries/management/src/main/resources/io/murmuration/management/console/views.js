@@ -110,15 +110,20 @@ export class Replicas {
     this.word = element('p');
     this.table = new Table('', 'Node', 'Role', 'State', '#Term', '#Entries behind', 'Address', '');
     this.size = element('p');
+    this.clients = element('p');
     this.port = element('p');
     this.consul = element('p');
     this.element = element('div', {},
-        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size, this.port, this.consul);
+        element('h2', {}, 'Replicas of the store'), this.word, this.table.element, this.size, this.clients,
+        this.port, this.consul);
   }
 
   async refresh({writes}) {
     const [group, {figures}] = await Promise.all([get('/raft'), get('/stats')]);
     this.size.replaceChildren(fullness(figures.murmuration_store_used_bytes, figures.murmuration_store_limit_bytes));
+    this.clients.textContent = !figures.murmuration_clients_limit ? ''
+        : `Clients of this node: ${figures.murmuration_clients} of ${figures.murmuration_clients_limit}, `
+            + `refused ${figures.murmuration_clients_refused_total}.`;
     const port = group.zookeeper;
     this.port.textContent = !port ? '' : `ZooKeeper's port of this node ` + (port.serving
         ? `serves: connections ${port.connections}, watches ${port.watches}, `

@@ -2,6 +2,7 @@ package io.murmuration.http.internal;
 
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.Tls;
+import io.murmuration.security.internal.OpenFiles;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -65,6 +66,7 @@ public final class PortSocket {
 
     private final String product;
     private final int most;
+    private final OpenFiles files;
     private final @Nullable SSLContext tls;
     private final Consumer<Connection> accepted;
 
@@ -82,6 +84,11 @@ public final class PortSocket {
      * @param accepted adds the handlers of a new connection
      */
     public PortSocket(String product, int most, @Nullable LiveKeys keys, Consumer<Connection> accepted) {
+        this(product, most, keys, accepted, OpenFiles.ofProcess());
+    }
+
+    PortSocket(String product, int most, @Nullable LiveKeys keys, Consumer<Connection> accepted, OpenFiles files) {
+        this.files = files;
         this.product = product;
         this.most = most;
         this.accepted = accepted;
@@ -126,10 +133,15 @@ public final class PortSocket {
     /** Takes a new connection, if there is room. */
     public void accept(Channel channel) {
         Connection connection = new Connection(this, channel);
-        if (connections() >= most) {
+        if (connections() >= most || !files.take()) {
             Connection evicted =
                     silent.isEmpty() ? connection : silent.iterator().next();
-            warn(evicted, "the port has " + most + " connections, as many as its settings and the heap allow");
+            warn(
+                    evicted,
+                    connections() >= most
+                            ? "the port has " + most + " connections, as many as its settings and the heap allow"
+                            : OpenFiles.USED_UP);
+            // The new connection takes over its file.
             silent.remove(evicted);
             evicted.abort();
             if (evicted.equals(connection)) {
@@ -138,8 +150,9 @@ public final class PortSocket {
         }
         silent.add(connection);
         var unused = channel.closeFuture().addListener(done -> {
-            silent.remove(connection);
-            served.remove(connection);
+            if (silent.remove(connection) || served.remove(connection)) {
+                files.give();
+            }
         });
         // An option that the system does not have is left out.
         KEEP_ALIVE.forEach((option, value) -> channel.config().setOption(NioChannelOption.of(option), value));

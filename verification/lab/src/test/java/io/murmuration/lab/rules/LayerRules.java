@@ -114,7 +114,7 @@ final class LayerRules {
     /** These read what programs or the kernel have written, or may not use {@code SavedText}. */
     private static final String OTHER_READERS = ".*\\.(SavedText"
             + "|Backup|BackupCommand|BackupFolder|DiskCache|FolderArbiter|RecordPart|RunDirectory|SyncedFile"
-            + "|LockFile|MetricsPage|ProgramFile|FileFence|ChatCommand)(\\$.*)?";
+            + "|LockFile|MetricsPage|OpenFiles|ProgramFile|FileFence|ChatCommand)(\\$.*)?";
 
     private LayerRules() {}
 

@@ -28,6 +28,10 @@ public record HeapShares(long processBytes, long setBytes, boolean isTransient) 
 
     private static final int TRANSIENT_PART = 4;
 
+    private static final int CLIENT_BYTES = 2 << 10;
+    private static final int ENCRYPTED_CLIENT_BYTES = 16 << 10;
+    private static final int LEAST_CLIENTS = 1_024;
+
     /** Returns the shares in this process. */
     public static HeapShares of(long setBytes, boolean isTransient) {
         return new HeapShares(Runtime.getRuntime().maxMemory(), setBytes, isTransient);
@@ -92,10 +96,15 @@ public record HeapShares(long processBytes, long setBytes, boolean isTransient) 
         return WatchLimits.DEFAULT.within(part(32, 1, 16), part(16, 2, 256));
     }
 
-    /** Returns the limits of the queues for sending. */
-    SocketSettings.Bounds ofConnections() {
-        SocketSettings.Bounds usual = SocketSettings.Bounds.DEFAULT;
-        return new SocketSettings.Bounds(part(16, 4, 16), part(8, 8, 64), usual.maxIncoming());
+    /**
+     * Returns the limits of connections and of the queues for sending.
+     *
+     * @param maxClients the setting; 0 for as many as an eighth of the heap holds
+     */
+    SocketSettings.Bounds ofConnections(int maxClients, boolean isEncrypted) {
+        long held = bytes() / 8 / (isEncrypted ? ENCRYPTED_CLIENT_BYTES : CLIENT_BYTES);
+        long usual = Math.max(LEAST_CLIENTS, Math.min(held, SocketSettings.MAX_CLIENTS));
+        return new SocketSettings.Bounds(part(16, 4, 16), part(8, 8, 64), maxClients > 0 ? maxClients : (int) usual);
     }
 
     /** Returns the limits of a snapshot's parts in memory during a transfer. */

@@ -193,7 +193,7 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
         String name = membership.name().isEmpty() ? "unnamed" : membership.name();
         SecuritySettings security = SecuritySettings.from(system.settings().config());
         SocketSettings usual = SocketSettings.loopback(membership.swim().cluster(), name)
-                .within(settings.heap().ofConnections())
+                .within(settings.heap().ofConnections(settings.network().maxClients(), security.keys() != null))
                 .encryptedBy(
                         security.keys() == null
                                 ? null

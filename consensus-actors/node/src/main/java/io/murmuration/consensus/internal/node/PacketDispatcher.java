@@ -37,6 +37,12 @@ record PacketDispatcher(
     }
 
     @Override
+    public boolean leads() {
+        ReplicaHost hosts = replicaHost.get();
+        return hosts != null && hosts.leads();
+    }
+
+    @Override
     public void closed(long connection) {
         ReplicaHost hosts = replicaHost.get();
         if (hosts != null) {

@@ -51,6 +51,7 @@ import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Bounds;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.transport.Aside;
+import io.murmuration.consensus.transport.ClientPlaces;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.watch.WatchHub;
 import io.murmuration.consensus.wire.GroupId;
@@ -440,6 +441,7 @@ final class ReplicaHost {
 
     private void observe(CompletableFuture<ReplicaHostCommand.Figures> figures) {
         long connectionsLost = transport.connectionsLost();
+        ClientPlaces clients = transport.clients();
         CoordinationStats.Backups saved = counted;
         List<CompletableFuture<CoordinationStats.Replica>> answers = new ArrayList<>();
         for (HostedReplica each : replicas.values()) {
@@ -449,7 +451,7 @@ final class ReplicaHost {
         }
         CompletionStage<Void> all = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
         all.thenRun(() -> figures.complete(new ReplicaHostCommand.Figures(
-                answers.stream().map(CompletableFuture::join).toList(), connectionsLost, saved)));
+                answers.stream().map(CompletableFuture::join).toList(), connectionsLost, saved, clients)));
     }
 
     private Decommission decommission(long group, Decommission.Request request) {
@@ -745,7 +747,9 @@ final class ReplicaHost {
         } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
             freeze.backup().completeExceptionally(BackupCollector.nothing());
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
-            observe.figures().complete(new ReplicaHostCommand.Figures(List.of(), 0, CoordinationStats.Backups.NONE));
+            observe.figures()
+                    .complete(new ReplicaHostCommand.Figures(
+                            List.of(), 0, CoordinationStats.Backups.NONE, ClientPlaces.NONE));
         }
     }
 
@@ -852,6 +856,10 @@ final class ReplicaHost {
                 transport.answer(connection, new Packet.Answer(ask.group(), none));
             }
         }
+    }
+
+    boolean leads() {
+        return replicas.values().stream().anyMatch(each -> each.leader != null && each.leader.role() == Role.LEADER);
     }
 
     void closed(long connection) {

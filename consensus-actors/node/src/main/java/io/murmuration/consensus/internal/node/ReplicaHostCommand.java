@@ -6,6 +6,7 @@ import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.group.GroupEvent;
+import io.murmuration.consensus.transport.ClientPlaces;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,11 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
      *
      * @param connectionsLost by their transport
      */
-    record Figures(List<CoordinationStats.Replica> replicas, long connectionsLost, CoordinationStats.Backups backups) {}
+    record Figures(
+            List<CoordinationStats.Replica> replicas,
+            long connectionsLost,
+            CoordinationStats.Backups backups,
+            ClientPlaces clients) {}
 
     /** A scheduled backup was written, or has failed. */
     record SavedBackup(CoordinationEvent.BackedUp event) implements ReplicaHostCommand {}

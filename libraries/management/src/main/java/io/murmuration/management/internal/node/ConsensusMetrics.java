@@ -45,9 +45,17 @@ final class ConsensusMetrics {
                 "murmuration_transport_connections_lost_total",
                 "Connections for consensus that were lost",
                 stats.connectionsLost()));
+        addClients(metrics, stats.clients());
         addWorkers(metrics, stats.workers());
         addBackups(metrics, stats.backups());
         return metrics;
+    }
+
+    private static void addClients(List<Metric> to, CoordinationStats.Clients clients) {
+        to.add(Metric.gauge("murmuration_clients", "Connected clients that are not members", clients.connected()));
+        to.add(Metric.gauge("murmuration_clients_limit", "Clients that there is room for", clients.limit()));
+        to.add(Metric.counter(
+                "murmuration_clients_refused_total", "Connections of clients without room", clients.refused()));
     }
 
     private static void addGroups(List<Metric> to, List<Replica> replicas) {

@@ -1,6 +1,7 @@
 package io.murmuration.services.internal.dns;
 
 import io.murmuration.security.internal.Daemons;
+import io.murmuration.security.internal.OpenFiles;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class DnsServer implements AutoCloseable {
      * @throws IOException if the address cannot be bound for UDP and TCP
      */
     public static DnsServer start(CatalogSource source, InetSocketAddress address, long ttlSeconds) throws IOException {
-        return start(source, address, ttlSeconds, CONNECTIONS);
+        return start(source, address, ttlSeconds, OpenFiles.ofProcess().part(CONNECTIONS));
     }
 
     /** @param most TCP connections at a time */

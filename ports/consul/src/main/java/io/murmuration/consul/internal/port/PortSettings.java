@@ -5,6 +5,7 @@ import io.murmuration.consensus.internal.node.HeapShares;
 import io.murmuration.consensus.internal.port.PortAddress;
 import io.murmuration.consul.internal.check.Network;
 import io.murmuration.membership.SettingsReader;
+import io.murmuration.security.internal.OpenFiles;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
@@ -49,7 +50,7 @@ public record PortSettings(
 
     /** Returns how many HTTP and TCP checks run at a time. */
     int checksAtOnce() {
-        return (int) Math.min(4_096, memoryBytes / (8 << 10));
+        return (int) Math.min(2 * OpenFiles.ofProcess().part(2_048), memoryBytes / (8 << 10));
     }
 
     private static List<Network> networks(SettingsReader read) {

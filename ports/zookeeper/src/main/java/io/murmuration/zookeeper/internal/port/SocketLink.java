@@ -2,6 +2,7 @@ package io.murmuration.zookeeper.internal.port;
 
 import io.murmuration.consensus.transport.ByteStream;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.security.internal.OpenFiles;
 import io.murmuration.security.key.Subject;
 import io.murmuration.zookeeper.internal.server.Closing;
 import io.murmuration.zookeeper.internal.server.Connection;
@@ -27,6 +28,7 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
     private final InetSocketAddress client;
     private final SelectionKey key;
     private final Connection connection;
+    private boolean hasFile;
     private boolean isAdmitted;
     private boolean hasRead;
     private boolean isReading = true;
@@ -52,7 +54,13 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
     }
 
     void start() {
-        stream.start(this);
+        hasFile = OpenFiles.ofProcess().take();
+        if (hasFile) {
+            stream.start(this);
+        } else {
+            server.close(connection, Closing.FILES, "");
+            close();
+        }
     }
 
     @Override
@@ -166,6 +174,10 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
     public void close() {
         if (subject != null) {
             sockets.admission.remove(subject, this);
+        }
+        if (hasFile) {
+            hasFile = false;
+            OpenFiles.ofProcess().give();
         }
         if (channel.isOpen()) {
             stream.end();

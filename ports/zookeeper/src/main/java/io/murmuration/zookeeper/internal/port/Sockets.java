@@ -37,8 +37,6 @@ public final class Sockets {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
 
-    private static final int BACKLOG = 1_024;
-
     final Server server;
 
     final Admission admission;
@@ -86,7 +84,7 @@ public final class Sockets {
             throws IOException {
         ServerSocketChannel channel = ServerSocketChannel.open();
         try {
-            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(at, BACKLOG);
+            channel.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(at, Listener.BACKLOG);
             Sockets sockets = new Sockets(system, coordination, channel, insecure, settings);
             sockets.replica.want();
             sockets.replica.report(PortFigures.notOpen("the port is opening"));

@@ -1,5 +1,7 @@
 package io.murmuration.zookeeper.internal.server;
 
+import io.murmuration.security.internal.OpenFiles;
+
 /** Why a server has closed a connection. The session goes on, unless the reason says otherwise. */
 public enum Closing {
     /** The client has ended it, or has got the last answer. */
@@ -16,6 +18,7 @@ public enum Closing {
     MALFORMED("the client does not speak ZooKeeper's protocol"),
     TOO_LARGE("a request has more than 1,048,575 bytes"),
     CONNECTIONS("this node has as many connections as murmuration.zookeeper.max-connections allows"),
+    FILES(OpenFiles.USED_UP),
     BUFFERS("the port's share of the heap for requests and answers is used up, and this connection had the most"),
     WATCHES("the port's share of the heap for watches is used up"),
     REFUSED("the client is not admitted"),
