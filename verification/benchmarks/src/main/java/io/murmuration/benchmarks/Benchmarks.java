@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             RecipeCommand.Counter.class,
             EntitiesCommand.class,
             LargeCommand.class,
+            ClientsCommand.class,
             EmbeddingCommand.class,
             MembershipCommand.class
         },

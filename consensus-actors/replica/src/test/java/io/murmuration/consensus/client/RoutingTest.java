@@ -13,6 +13,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.wire.Handshake;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -213,6 +214,27 @@ class RoutingTest {
 
         assertThat(rig.failure(call).reason()).isEqualTo(Reason.TOO_STALE);
         assertThat(rig.failure(call).detail()).isEqualTo(77);
+    }
+
+    @Test
+    void aCommandThatAFullLeaderRefusesIsTriedElsewhereAndItsErrorSaysWhy() {
+        String full = "refused: " + new Handshake("flock", "a").full("it has 1 of them");
+        long call = bare();
+
+        for (int answered = 0; rig.failed.isEmpty(); rig.pass(10)) {
+            for (; answered < rig.sent.size(); answered++) {
+                String endpoint = rig.sent.get(answered).endpoint();
+                if (endpoint.equals("a")) {
+                    rig.core.lost("a", false, full, rig.now);
+                } else {
+                    rig.answer(endpoint, new Response.NotLeader(call, 1, "a"));
+                }
+            }
+        }
+
+        assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).contains("b", "c");
+        assertThat(rig.failure(call).outcome()).isEqualTo(Outcome.NOT_DONE);
+        assertThat(rig.failure(call)).hasMessageContaining("node a has no room for more clients");
     }
 
     @Test

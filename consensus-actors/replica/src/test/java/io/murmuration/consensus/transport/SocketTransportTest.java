@@ -389,6 +389,26 @@ class SocketTransportTest {
                 .isEqualTo(2);
     }
 
+    @Test
+    void responsesToManyConnectionsInOneTurnNeedNoBufferEach() throws InterruptedException {
+        List<Long> connections = new ArrayList<>();
+        for (int i = 0; i < BufferPool.SCARCE_BYTES / BufferPool.SMALL_BYTES; i++) {
+            SocketTransport client = here.open(here());
+            here.loop().execute(() -> client.send(there.endpoint(), query(1)));
+            connections.add(there.next(Received.class).connection());
+        }
+
+        boolean scarce = there.ask(() -> {
+            connections.forEach(connection -> there.answerHere(connection, heartbeat(1)));
+            return there.loop().buffers().isScarce();
+        });
+
+        assertThat(scarce).isFalse();
+        for (int i = 0; i < connections.size(); i++) {
+            here.next(Received.class);
+        }
+    }
+
     private TestTransport client(String name) {
         return new TestTransport(settings("flock", name).toAnyCluster());
     }

@@ -13,6 +13,17 @@ class HeapSharesTest {
     /** The heap that the launcher of milestone 1 gave to a node. */
     private static final int LAUNCHER_BEFORE = 64;
 
+    @Test
+    void theLimitOfClientsFollowsTheHeapUnlessItIsSet() {
+        HeapShares shares = new HeapShares(256L << 20, 0, false);
+
+        assertThat(shares.ofConnections(0, false).maxClients()).isEqualTo(16_384);
+        assertThat(shares.ofConnections(0, true).maxClients()).isEqualTo(2_048);
+        assertThat(shares.ofConnections(7, true).maxClients()).isEqualTo(7);
+        assertThat(new HeapShares(64L << 20, 0, false).ofConnections(0, true).maxClients())
+                .isEqualTo(1_024);
+    }
+
     /** Returns the limit of the store in milestone 1: a third of the heap. */
     private static long before(int heapMib) {
         return heap(heapMib) / 3;
