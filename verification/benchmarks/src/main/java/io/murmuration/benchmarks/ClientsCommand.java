@@ -35,6 +35,9 @@ final class ClientsCommand implements Callable<Integer> {
     @Option(names = "--rounds", description = "Each has a new cluster (default: ${DEFAULT-VALUE}).")
     private int rounds = 5;
 
+    @Option(names = "--keys", description = "Use TLS.")
+    private boolean keys;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (clients < 1 || rounds < 1) {
@@ -42,7 +45,7 @@ final class ClientsCommand implements Callable<Integer> {
         }
         List<Result> results = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
-            results.add(ManyClients.measure(clients, Home.told(), printing::say));
+            results.add(ManyClients.measure(clients, keys, Home.told(), printing::say));
         }
         return printing.print(
                 "clients",

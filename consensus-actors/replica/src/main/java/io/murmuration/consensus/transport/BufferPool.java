@@ -23,7 +23,7 @@ final class BufferPool {
 
     private static final int SCRATCH_BYTES = 256 << 10;
 
-    /** From so many lent bytes on, clients wait for a buffer to receive a large frame. */
+    /** When clients hold so many bytes, they wait for a buffer to receive a large frame. */
     static final long SCARCE_BYTES = 16 << 20;
 
     /** What a socket is read into. It is empty between two calls. */
@@ -31,6 +31,7 @@ final class BufferPool {
 
     private final Set<Runnable> waiting = new LinkedHashSet<>();
     private long lentBytes;
+    private long ofClientsBytes;
     private final ArrayDeque<ByteBuffer> small = new ArrayDeque<>();
     private final ArrayDeque<ByteBuffer> large = new ArrayDeque<>();
 
@@ -45,18 +46,25 @@ final class BufferPool {
         return buffer;
     }
 
+    /** Does the same for a client. Only these buffers count towards {@link #isScarce}. */
+    ByteBuffer takeForClient(int bytes) {
+        ByteBuffer buffer = take(bytes);
+        ofClientsBytes += buffer.capacity();
+        return buffer;
+    }
+
     /** Returns whether a buffer can be lent for a whole turn, to save a little work. */
     boolean hasSpare() {
         return lentBytes < (long) SMALL_KEPT * SMALL_BYTES;
     }
 
     boolean isScarce() {
-        return lentBytes >= SCARCE_BYTES;
+        return ofClientsBytes >= SCARCE_BYTES;
     }
 
     /** Returns whether responses that are not read hold so much that no more should be made. */
     boolean isExhausted() {
-        return lentBytes >= 2 * SCARCE_BYTES;
+        return ofClientsBytes >= 2 * SCARCE_BYTES;
     }
 
     /** Runs {@code taker} when buffers are no longer scarce, after those that wait already. */
@@ -86,13 +94,10 @@ final class BufferPool {
         return ByteBuffer.allocateDirect(Math.min(size, LARGE_BYTES));
     }
 
-    /** Returns a buffer to the pool. One in the heap is not from here, and is ignored. */
-    void give(ByteBuffer buffer) {
-        if (!buffer.isDirect()) {
-            return;
-        }
-        lentBytes -= buffer.capacity();
-        keep(buffer);
+    /** Returns a buffer of {@link #takeForClient}. */
+    void giveFromClient(ByteBuffer buffer) {
+        ofClientsBytes -= buffer.capacity();
+        give(buffer);
         while (!isScarce() && !waiting.isEmpty()) {
             Runnable first = waiting.iterator().next();
             waiting.remove(first);
@@ -100,7 +105,9 @@ final class BufferPool {
         }
     }
 
-    private void keep(ByteBuffer buffer) {
+    /** Returns a buffer to the pool. */
+    void give(ByteBuffer buffer) {
+        lentBytes -= buffer.capacity();
         if (buffer.capacity() == SMALL_BYTES) {
             if (small.size() < SMALL_KEPT) {
                 small.addFirst(buffer);

@@ -145,14 +145,14 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         flushLater();
     }
 
-    /** Lets large frames of this connection wait while buffers are scarce. */
+    /** Lets large frames of this connection wait while buffers are scarce. Call it first. */
     void ration() {
         rationed = true;
     }
 
     /** Returns whether it holds a buffer for a frame, and nothing has arrived since that time. */
     boolean stallsSince(long nanos) {
-        return partial != null && partial.isDirect() && lastHeardNanos - nanos < 0;
+        return rationed && partial != null && partial.isDirect() && lastHeardNanos - nanos < 0;
     }
 
     boolean isOpen() {
@@ -186,7 +186,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         ByteBuffer target = out;
         boolean direct = mayWrite && !draining && queue.isEmpty();
         if (direct && target == null && shared.pool.hasSpare()) {
-            target = shared.pool.take(sizeBytes + LinkCodec.PREFIX_BYTES);
+            target = borrow(sizeBytes + LinkCodec.PREFIX_BYTES);
             out = target;
         }
         if (direct && target != null && target.remaining() >= sizeBytes + LinkCodec.PREFIX_BYTES) {
@@ -262,7 +262,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
     private @Nullable ByteBuffer room(int bytes) {
         ByteBuffer target = out;
         if (target == null) {
-            target = shared.pool.hasSpare() ? shared.pool.take(bytes) : ByteBuffer.allocate(bytes);
+            target = shared.pool.hasSpare() ? borrow(bytes) : ByteBuffer.allocate(bytes);
         } else if (!draining && !target.isDirect() && target.remaining() < bytes) {
             target = ByteBuffer.allocate(2 * target.position() + bytes).put(target.flip());
         }
@@ -313,7 +313,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
                 }
                 draining = false;
                 out = null;
-                shared.pool.give(source);
+                giveBack(source);
             }
             flushLater();
         } catch (IOException e) {
@@ -328,7 +328,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
                 encodeWaiting();
             }
             if (out != null && out.position() == 0) {
-                shared.pool.give(out);
+                giveBack(out);
                 out = null;
             }
             if (out != null) {
@@ -347,14 +347,14 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         while (next != null) {
             int bytes = next.sizeBytes() + LinkCodec.PREFIX_BYTES;
             if (out == null) {
-                out = shared.pool.take(bytes);
+                out = borrow(bytes);
             }
             if (out.remaining() < bytes) {
                 if (out.position() > 0) {
                     return;
                 }
-                shared.pool.give(out);
-                out = shared.pool.take(bytes);
+                giveBack(out);
+                out = borrow(bytes);
             }
             write(next.packet(), next.sizeBytes(), out);
             queue.remove();
@@ -395,6 +395,19 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
             shared.counts.malformed++;
             SocketShared.LOG.warn("malformed packet, connection closed: peer={} why={}", channel, e.getMessage());
             fail("the peer sent a malformed packet: " + e.getMessage());
+        }
+    }
+
+    private ByteBuffer borrow(int bytes) {
+        return rationed ? shared.pool.takeForClient(bytes) : shared.pool.take(bytes);
+    }
+
+    /** A buffer in the heap is not from the pool. */
+    private void giveBack(ByteBuffer buffer) {
+        if (buffer.isDirect() && rationed) {
+            shared.pool.giveFromClient(buffer);
+        } else if (buffer.isDirect()) {
+            shared.pool.give(buffer);
         }
     }
 
@@ -482,7 +495,7 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
             former.compact();
             return;
         } else if (mayBorrow()) {
-            partial = shared.pool.take(wanted).put(buffer);
+            partial = borrow(wanted).put(buffer);
         } else if (wanted <= SHORT_BYTES) {
             partial = ByteBuffer.allocate(wanted).put(buffer);
         } else {
@@ -492,14 +505,12 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
             shared.pool.await(takeBuffer);
         }
         if (former != null) {
-            shared.pool.give(former);
+            giveBack(former);
         }
     }
 
     private void takeBuffer() {
-        partial = shared.pool
-                .take(awaitedBytes)
-                .put(Objects.requireNonNull(partial).flip());
+        partial = borrow(awaitedBytes).put(Objects.requireNonNull(partial).flip());
         awaitedBytes = 0;
         lastHeardNanos = System.nanoTime();
         reading(mayRead);
@@ -529,11 +540,11 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         SocketShared.closeQuietly(channel);
         shared.pool.cancel(takeBuffer);
         if (out != null) {
-            shared.pool.give(out);
+            giveBack(out);
             out = null;
         }
         if (partial != null) {
-            shared.pool.give(partial);
+            giveBack(partial);
             partial = null;
         }
     }

@@ -161,7 +161,8 @@ final class Incoming implements Connection.Owner {
             return;
         }
         long patience = shared.settings.patience().silenceLimit().toNanos();
-        boolean stuck = (!queue.isEmpty() || connection.isBlocked()) && nowNanos - connection.lastProgressNanos() > patience;
+        boolean stuck = (!queue.isEmpty() || connection.isBlocked())
+                && nowNanos - connection.lastProgressNanos() > patience;
         if (stuck && (!transport.hasRoomForAnswers() || shared.pool.isScarce())) {
             end("the peer stopped reading its responses, and other connections need the memory");
         } else if (shared.pool.isScarce() && connection.stallsSince(nowNanos - patience)) {

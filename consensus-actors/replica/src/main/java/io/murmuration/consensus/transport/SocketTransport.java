@@ -230,7 +230,8 @@ public final class SocketTransport implements Transport {
     @Override
     public boolean hasRoomForAnswers() {
         long own = ownPort == null ? 0 : ownPort.queuedBytes();
-        return own + shared.answersWaiting.bytes() <= shared.settings.bounds().answerBytes() / 2 && !shared.pool.isExhausted();
+        return own + shared.answersWaiting.bytes() <= shared.settings.bounds().answerBytes() / 2
+                && !shared.pool.isExhausted();
     }
 
     @Override

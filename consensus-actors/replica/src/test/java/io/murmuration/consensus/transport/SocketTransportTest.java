@@ -371,7 +371,7 @@ class SocketTransportTest {
         List<ByteBuffer> held = there.ask(() -> {
             List<ByteBuffer> taken = new ArrayList<>();
             while (!there.loop().buffers().isScarce()) {
-                taken.add(there.loop().buffers().take(BufferPool.LARGE_BYTES));
+                taken.add(there.loop().buffers().takeForClient(BufferPool.LARGE_BYTES));
             }
             return taken;
         });
@@ -384,7 +384,7 @@ class SocketTransportTest {
         assertThat(there.next(Received.class).packet()).isEqualTo(heartbeat(1));
         assertThat(there.heardNothing()).isTrue();
 
-        there.loop().execute(() -> held.forEach(there.loop().buffers()::give));
+        there.loop().execute(() -> held.forEach(there.loop().buffers()::giveFromClient));
         assertThat(((Packet.Ask) there.next(Received.class).packet()).request().id())
                 .isEqualTo(2);
     }

@@ -8,6 +8,12 @@ import io.murmuration.consensus.transport.TestTransport.Unreachable;
 import io.murmuration.security.LiveKeys;
 import io.murmuration.security.issue.Authority;
 import io.murmuration.security.key.Keys;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,6 +55,24 @@ class TlsTransportTest extends SocketTransportTest {
 
             assertThat(delta.next(Unreachable.class).why())
                     .contains("certificate of alpha was not issued by a CA of flock (issuer CN=CA of flock)");
+        }
+    }
+
+    @Test
+    void aNodeAnnouncesItselfInItsFirstRecordAndAClientDoesNot() throws IOException {
+        assertThat(firstRecordOf(settings("flock", "alpha"))).contains("murmuration-node");
+        assertThat(firstRecordOf(settings("flock", "alpha").toAnyCluster())).doesNotContain("murmuration-node");
+    }
+
+    private static String firstRecordOf(SocketSettings settings) throws IOException {
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestTransport dialling = new TestTransport(settings)) {
+            dialling.send("127.0.0.1:" + port.getLocalPort(), query(1));
+            try (Socket socket = port.accept()) {
+                DataInputStream in = new DataInputStream(socket.getInputStream());
+                in.skipNBytes(3);
+                return new String(in.readNBytes(in.readUnsignedShort()), StandardCharsets.ISO_8859_1);
+            }
         }
     }
 

@@ -20,11 +20,15 @@ import io.murmuration.consensus.transport.SocketTransport;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
+import io.murmuration.security.LiveKeys;
 import io.murmuration.security.internal.Daemons;
+import io.murmuration.security.key.Keys;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,20 +56,27 @@ public final class ClientCrowd {
     private final String name;
     private final int count;
     private final List<String> addresses;
+    private final SocketSettings settings;
     private int round = 1;
     private boolean writing = true;
     private int leader;
 
-    private ClientCrowd(String name, int count, List<String> addresses) {
+    private ClientCrowd(String name, int count, List<String> addresses, SocketSettings settings) {
+        this.settings = settings;
         this.name = name;
         this.count = count;
         this.addresses = addresses;
     }
 
-    /** Takes a name, the number of clients, and the addresses of the nodes. */
+    /** Takes a name, the number of clients, a key file or nothing, and the addresses. */
     public static void main(String[] arguments) throws IOException {
-        ClientCrowd crowd = new ClientCrowd(
-                arguments[0], Integer.parseInt(arguments[1]), List.of(arguments).subList(2, arguments.length));
+        SocketSettings settings = SocketSettings.loopback("default", "client").toAnyCluster();
+        if (!arguments[2].isEmpty()) {
+            LiveKeys keys = LiveKeys.of(Keys.parse(Files.readString(Path.of(arguments[2]))));
+            settings = settings.encryptedBy(new SocketSettings.Encryption(keys, false));
+        }
+        List<String> addresses = List.of(arguments).subList(3, arguments.length);
+        ClientCrowd crowd = new ClientCrowd(arguments[0], Integer.parseInt(arguments[1]), addresses, settings);
         crowd.loop.execute(crowd::tick);
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
@@ -82,7 +93,7 @@ public final class ClientCrowd {
             case "leader" -> Integer.toString(ask(() -> leader));
             case "end" -> {
                 loop.execute(() -> writing = false);
-                long missed = lacking(client -> client.write == 0 && client.version >= client.written && !client.hasGap);
+                long missed = lacking(each -> each.write == 0 && each.version >= each.written && !each.hasGap);
                 yield missed + " "
                         + ask(() -> clients.stream().filter(each -> each.isLost).count());
             }
@@ -136,8 +147,7 @@ public final class ClientCrowd {
         Client(String name) {
             long now = System.nanoTime();
             key = Bytes.of("instance/" + name);
-            transport = SocketTransport.dialling(
-                    SocketSettings.loopback("default", name).toAnyCluster(), this);
+            transport = SocketTransport.dialling(settings, this);
             core = new ClientCore(
                     ClientSettings.DEFAULT, this, ThreadLocalRandom.current().nextLong(), now);
             core.endpoints(addresses, now);

@@ -38,20 +38,24 @@ public final class ManyClients {
 
     private final List<ClientProcess> crowds = new ArrayList<>();
 
-    private ManyClients() {}
+    private final String keys;
+
+    private ManyClients(String keys) {
+        this.keys = keys;
+    }
 
     /** Measures once, with a new cluster. */
-    public static Result measure(int clients, Home home, Consumer<String> progress)
+    public static Result measure(int clients, boolean withKeys, Home home, Consumer<String> progress)
             throws IOException, InterruptedException {
         Path folder = home.freshWork("clients");
-        Murmuration product = new Murmuration(home);
+        Murmuration product = withKeys ? new Murmuration(home).withKeys() : new Murmuration(home);
         Site site = new Site(folder, new FreePorts().take(Site.SERVERS * product.portsPerServer()));
         try (Children children = new Children()) {
             List<Process> nodes = new ArrayList<>();
             for (int node = 0; node < Site.SERVERS; node++) {
                 nodes.add(children.start(product.server(site, node), site.folder(node), false));
             }
-            ManyClients run = new ManyClients();
+            ManyClients run = new ManyClients(withKeys ? product.keys(site, "client").toString() : "");
             // One client waits for the cluster, so that the others find it running.
             run.start(1, home, site, children);
             run.writeAll(folder);
@@ -70,7 +74,7 @@ public final class ManyClients {
         List<String> command = new ArrayList<>(home.ownJvm(
                 List.of("-Xmx1g", "-Xmn200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                 "io.murmuration.benchmarks.coordination.ClientCrowd"));
-        command.addAll(List.of(name, Integer.toString(clients)));
+        command.addAll(List.of(name, Integer.toString(clients), keys));
         command.addAll(site.addresses());
         crowds.add(new ClientProcess(children.start(command, site.folder().resolve(name), true)));
     }

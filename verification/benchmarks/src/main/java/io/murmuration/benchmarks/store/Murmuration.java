@@ -100,7 +100,7 @@ record Murmuration(Home home, String load, @Nullable Authority authority, boolea
     }
 
     /** Returns the key file of a node, which it writes if there is none yet. */
-    private Path keys(Site site, String node) throws IOException {
+    Path keys(Site site, String node) throws IOException {
         Path file = Files.createDirectories(site.folder(0)).resolve(node + ".keys");
         if (authority != null && !Files.exists(file)) {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
