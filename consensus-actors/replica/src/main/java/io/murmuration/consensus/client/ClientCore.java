@@ -72,7 +72,7 @@ public final class ClientCore {
      */
     public void endpoints(List<String> known, long nowNanos) {
         before(nowNanos);
-        requestRetrier.leaderTracker().setEndpoints(known);
+        requestRetrier.setEndpoints(known, nowNanos);
         requestRetrier.searchLeader(nowNanos);
     }
 

@@ -14,6 +14,7 @@ import io.murmuration.consensus.exchange.Response.Failed;
 import io.murmuration.consensus.exchange.Response.NotLeader;
 import io.murmuration.consensus.session.IdMap;
 import io.murmuration.consensus.wire.Handshake;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,9 @@ final class RequestRetrier {
     private final IdMap<Call> calls = new IdMap<>();
     private final CallQueue waitingForLeader = new CallQueue();
 
+    /** Calls that back off because no endpoint is known, as at the start of a node. */
+    private final CallQueue waitingForEndpoints = new CallQueue();
+
     /** The last error of the search for a leader, for calls that only waited for its result. */
     private String lastError = "";
 
@@ -80,6 +84,14 @@ final class RequestRetrier {
 
     LeaderTracker leaderTracker() {
         return leaderTracker;
+    }
+
+    /** Sets the endpoints, and sends the calls that have waited for the first ones. */
+    void setEndpoints(List<String> known, long nowNanos) {
+        leaderTracker.setEndpoints(known);
+        if (!known.isEmpty()) {
+            sendAll(waitingForEndpoints, nowNanos);
+        }
     }
 
     /** Sets which ids come next. */
@@ -139,6 +151,9 @@ final class RequestRetrier {
             waitingForLeader.add(call.queue);
             waitForDeadline(call);
         } else {
+            if (leaderTracker.size() == 0) {
+                waitingForEndpoints.add(call.queue);
+            }
             backOff(call, nowNanos);
         }
     }
@@ -236,7 +251,7 @@ final class RequestRetrier {
         if (newLeader) {
             lastError = "";
             leaderless = false;
-            leaderFound(nowNanos);
+            sendAll(waitingForLeader, nowNanos);
             owner.leaderFound(nowNanos);
         }
     }
@@ -269,9 +284,9 @@ final class RequestRetrier {
         sendOrWait(call, nowNanos);
     }
 
-    private void leaderFound(long nowNanos) {
+    private void sendAll(CallQueue queue, long nowNanos) {
         CallQueue released = new CallQueue();
-        released.takeAll(waitingForLeader);
+        released.takeAll(queue);
         for (@Nullable Call call = released.first(); call != null; call = released.first()) {
             call.queue.leave();
             sendOrWait(call, nowNanos);

@@ -41,6 +41,19 @@ class RoutingTest {
     }
 
     @Test
+    void callsThatHaveWaitedForTheFirstEndpointAreSentAtOnce() {
+        ClientRig early = new ClientRig();
+        long atLeader = early.core.query(ReadMode.LINEARIZABLE, ClientRig.BODY, early.in(9_000), early.now);
+        long anywhere = early.core.query(new ReadMode.AtLeast(1), ClientRig.BODY, early.in(9_000), early.now);
+        early.core.query(new ReadMode.AtLeast(1), ClientRig.BODY, early.in(1_000), early.now);
+        early.pass(2_000);
+
+        early.core.endpoints(List.of("a"), early.now);
+
+        assertThat(early.sent).extracting(one -> one.request().id()).containsExactlyInAnyOrder(atLeader, anywhere);
+    }
+
+    @Test
     void aRedirectIsFollowedAtOnceAndRemembered() {
         long first = query();
         rig.answer("a", new Response.NotLeader(first, 3, "c"));
