@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +44,10 @@ final class OwnSystem {
 
     private static final String EXTENSIONS = "akka.library-extensions";
     private static final String TYPED_EXTENSIONS = "akka.actor.typed.library-extensions";
+    private static final String UNTRUSTED = "akka.remote.artery.untrusted-mode";
+    private static final String RECEPTIONIST = "akka.actor.typed.receptionist.Receptionist$";
+    private static final List<String> SERIALIZATION =
+            List.of("akka.serialization.SerializationExtension$", "akka.stream.SystemMaterializer$");
 
     /** One key from the {@code reference.conf} of each library that a node needs. */
     private static final List<String> DEFAULT_KEYS =
@@ -83,22 +88,28 @@ final class OwnSystem {
                 .withFallback(ConfigFactory.parseResources(RECOMMENDED))
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve();
-        List<String> extensions = new ArrayList<>(SettingsReader.of(all).texts(TYPED_EXTENSIONS));
-        extensions.removeIf(name -> name.startsWith("io.murmuration."));
-        return withoutUnused(all.withValue(TYPED_EXTENSIONS, ConfigValueFactory.fromIterable(extensions)));
+        return withoutUnused(without(all, TYPED_EXTENSIONS, name -> name.startsWith("io.murmuration.")));
     }
 
     /**
-     * Without remoting no message is serialized. Akka then starts what does it, and its streams,
-     * when something uses them, not at once: that would load a thousand classes.
+     * Lets Akka start some of its parts when something uses them, not at once: each would load
+     * hundreds of classes. Without remoting no message is serialized, and no stream runs. The
+     * receptionist has work of its own only in Akka's cluster, which an untrusting node cannot join.
      */
     private static Config withoutUnused(Config settings) {
-        if (!SettingsReader.of(settings).is("akka.actor.provider", "local")) {
-            return settings;
+        SettingsReader read = SettingsReader.of(settings);
+        if (read.is("akka.actor.provider", "local")) {
+            Config fewer = without(settings, EXTENSIONS, SERIALIZATION::contains);
+            return without(fewer, TYPED_EXTENSIONS, RECEPTIONIST::equals);
         }
-        List<String> extensions = new ArrayList<>(SettingsReader.of(settings).texts(EXTENSIONS));
-        extensions.removeAll(List.of("akka.serialization.SerializationExtension$", "akka.stream.SystemMaterializer$"));
-        return settings.withValue(EXTENSIONS, ConfigValueFactory.fromIterable(extensions));
+        boolean outsideCluster = settings.hasPath(UNTRUSTED) && read.onOff(UNTRUSTED);
+        return outsideCluster ? without(settings, TYPED_EXTENSIONS, RECEPTIONIST::equals) : settings;
+    }
+
+    private static Config without(Config settings, String list, Predicate<String> unused) {
+        List<String> extensions = new ArrayList<>(SettingsReader.of(settings).texts(list));
+        extensions.removeIf(unused);
+        return settings.withValue(list, ConfigValueFactory.fromIterable(extensions));
     }
 
     /**
