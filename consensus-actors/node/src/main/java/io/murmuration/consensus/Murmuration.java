@@ -95,6 +95,7 @@ public final class Murmuration implements AutoCloseable {
      */
     @InternalApi
     public static ActorSystem<Void> createSystem(Config settings) {
+        ClassPreloader.start();
         return OwnSystem.withResources(() -> {
             Config all = HostSettings.withRemoting(
                     OwnSystem.complete(settings.withFallback(ConfigFactory.defaultApplication())));
