@@ -5,6 +5,8 @@ import io.murmuration.benchmarks.store.EmbeddingRounds;
 import io.murmuration.benchmarks.store.EmbeddingRounds.Cost;
 import io.murmuration.benchmarks.store.Home;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,13 @@ final class EmbeddingCommand implements Callable<Integer> {
                     + "(default: ${DEFAULT-VALUE}).")
     private List<String> peers = EmbeddingRounds.PEERS;
 
+    @Option(
+            names = "--release",
+            paramLabel = "FOLDER",
+            description = "The libraries of another release's benchmarks. Its nodes are measured in turn with ours, "
+                    + "which must not start later or idle on more CPU.")
+    private @Nullable Path release;
+
     @Override
     public Integer call() throws IOException {
         if (rounds < 1 || idleSeconds < 1) {
@@ -73,9 +82,13 @@ final class EmbeddingCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--peers must be from " + EmbeddingRounds.PEERS + ", or none: " + peers);
         }
-        EmbeddingRounds.Idle idle =
-                new EmbeddingRounds.Idle(Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(idleSeconds));
-        EmbeddingRounds run = new EmbeddingRounds(rounds, idle, peers, Home.told(), printing::say);
+        Path other = release == null ? null : release.toAbsolutePath();
+        if (other != null && !Files.isDirectory(other)) {
+            throw new ParameterException(spec.commandLine(), "--release must be a folder with jars: " + other);
+        }
+        EmbeddingRounds.Times times =
+                new EmbeddingRounds.Times(rounds, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(idleSeconds));
+        EmbeddingRounds run = new EmbeddingRounds(times, other, peers, Home.told(), printing::say);
         if (!run.keepOnly(only)) {
             throw new ParameterException(spec.commandLine(), "--only is in the name of no service: " + only);
         }
@@ -88,15 +101,25 @@ final class EmbeddingCommand implements Callable<Integer> {
             costs.forEach((name, measured) -> {
                 List<Double> values = measured.get(cost);
                 if (values != null) {
-                    figures.add(new Figure(name, words(cost), Spread.of(values), bound(name, cost)));
+                    figures.add(new Figure(name, words(cost), Spread.of(values), bound(name, cost, costs)));
                 }
             });
         }
         return figures;
     }
 
-    private static @Nullable Bound bound(String name, Cost cost) {
-        return cost == Cost.HEAP && name.startsWith(EmbeddingRounds.OURS) ? Bound.atMost(MAX_HEAP_MIB) : null;
+    private static @Nullable Bound bound(String name, Cost cost, Map<String, Map<Cost, List<Double>>> costs) {
+        if (!name.startsWith(EmbeddingRounds.OURS)) {
+            return null;
+        }
+        if (cost == Cost.HEAP) {
+            return Bound.atMost(MAX_HEAP_MIB);
+        }
+        String counterpart = name.replace(EmbeddingRounds.OURS, EmbeddingRounds.OTHER_RELEASE);
+        List<Double> others = costs.getOrDefault(counterpart, Map.of()).get(cost);
+        return others != null && (cost == Cost.FIRST_WRITE || cost == Cost.IDLE_CPU)
+                ? Bound.atMost(Spread.of(others).median())
+                : null;
     }
 
     private static String words(Cost cost) {

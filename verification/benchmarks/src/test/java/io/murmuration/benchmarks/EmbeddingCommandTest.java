@@ -24,4 +24,17 @@ class EmbeddingCommandTest {
         assertThat(figures).extracting(Figure::measure).containsExactly("threads", "resident, MiB", "resident, MiB");
         assertThat(figures.get(1).spread().median()).isEqualTo(80);
     }
+
+    @Test
+    void anotherReleaseSetsTheLimitsForTheStartAndForIdling() {
+        Map<String, Map<Cost, List<Double>>> costs = new LinkedHashMap<>();
+        costs.put("Murmuration, 1 node", Map.of(Cost.FIRST_WRITE, List.of(1900.0), Cost.IDLE_CPU, List.of(1.0)));
+        costs.put(
+                "Other release, 1 node",
+                Map.of(Cost.FIRST_WRITE, List.of(1700.0, 1800.0, 2500.0), Cost.IDLE_CPU, List.of(2.0)));
+
+        assertThat(EmbeddingCommand.figures(costs))
+                .extracting(Figure::bound)
+                .containsExactly(Figure.Bound.atMost(1800), null, Figure.Bound.atMost(2), null);
+    }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts one small service without a library, with a node of this project, and with the libraries
@@ -31,6 +32,9 @@ public final class EmbeddingRounds {
     /** The first word of the names of services with a node of this project. */
     public static final String OURS = "Murmuration";
 
+    /** What takes its place for a node of another release. */
+    public static final String OTHER_RELEASE = "Other release";
+
     private static final List<String> JVM =
             List.of("-Xmx256m", "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider");
     private static final String ARCHIVED = ", with an archive";
@@ -38,8 +42,7 @@ public final class EmbeddingRounds {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private final int rounds;
-    private final Idle idle;
+    private final Times times;
     private final Home home;
     private final Consumer<String> progress;
     private final FreePorts ports = new FreePorts();
@@ -62,8 +65,11 @@ public final class EmbeddingRounds {
         RESIDENT
     }
 
-    /** How long a service is left alone after its first write, and how long it is measured then. */
-    public record Idle(Duration warmUp, Duration measured) {}
+    /**
+     * How often a service is started, how long it is left alone after its first write, and how long
+     * it is measured then.
+     */
+    public record Times(int rounds, Duration warmUp, Duration measured) {}
 
     /** Starts a service, and before it the processes that it needs. */
     @FunctionalInterface
@@ -94,19 +100,24 @@ public final class EmbeddingRounds {
     /**
      * Prepares a run.
      *
+     * @param release a folder with the libraries of another release; null = none
      * @param progress receives lines about what is being done
      */
-    public EmbeddingRounds(int rounds, Idle idle, List<String> peers, Home home, Consumer<String> progress) {
-        this.rounds = rounds;
-        this.idle = idle;
+    public EmbeddingRounds(
+            Times times, @Nullable Path release, List<String> peers, Home home, Consumer<String> progress) {
+        this.times = times;
         this.home = home;
         this.progress = progress;
         contenders.put(
                 "no library",
                 (folder, children, options) ->
                         new Started(children, with(options, home.ownJvm(JVM, CODE + "load.TinyService")), folder));
-        alsoWithArchive(OURS + ", 1 node", members(1, this::murmuration));
-        contenders.put(OURS + ", 1 of 3", members(3, this::murmuration));
+        addNodes(OURS, home.libraries());
+        if (release == null) {
+            alsoWithArchive(OURS + ", 1 node", members(1, murmuration(home.libraries(), "local")));
+        } else {
+            addNodes(OTHER_RELEASE, release);
+        }
         if (peers.contains("hazelcast")) {
             alsoWithArchive("Hazelcast, 1 member", members(1, this::hazelcast));
             contenders.put("Hazelcast, 1 of 3", members(3, this::hazelcast));
@@ -120,6 +131,12 @@ public final class EmbeddingRounds {
     public boolean keepOnly(String text) {
         contenders.keySet().removeIf(name -> !name.contains(text));
         return !contenders.isEmpty();
+    }
+
+    private void addNodes(String release, Path libraries) {
+        contenders.put(release + ", 1 node", members(1, murmuration(libraries, "local")));
+        contenders.put(release + ", 1 with remoting", members(1, murmuration(libraries, "cluster")));
+        contenders.put(release + ", 1 of 3", members(3, murmuration(libraries, "local")));
     }
 
     private void alsoWithArchive(String name, Embedding plain) {
@@ -160,12 +177,12 @@ public final class EmbeddingRounds {
     public Map<String, Map<Cost, List<Double>>> run() throws IOException {
         contenders.keySet().forEach(name -> costs.put(name, new EnumMap<>(Cost.class)));
         Rota.fresh(home.work("archives"));
-        for (int round = 1; round <= rounds; round++) {
+        for (int round = 1; round <= times.rounds(); round++) {
             List<Map.Entry<String, Embedding>> order = new ArrayList<>(contenders.entrySet());
             Collections.rotate(order, 1 - round);
             for (Map.Entry<String, Embedding> contender : order) {
                 String name = contender.getKey();
-                progress.accept("embedding: round " + round + " of " + rounds + ": " + name);
+                progress.accept("embedding: round " + round + " of " + times.rounds() + ": " + name);
                 Path folder = Rota.fresh(home.work("embedding"));
                 try (Children children = new Children()) {
                     measure(name, contender.getValue().start(folder, children, List.of()));
@@ -184,13 +201,13 @@ public final class EmbeddingRounds {
         note(name, Cost.FIRST_WRITE_CPU, processorMillis(service.process()));
         Map<String, Process> processes = new LinkedHashMap<>(Map.of(name, service.process()));
         started.server().ifPresent(server -> processes.put(name + "'s server", server));
-        LockSupport.parkNanos(idle.warmUp().toNanos());
+        LockSupport.parkNanos(times.warmUp().toNanos());
         Map<String, Double> before = new HashMap<>();
         processes.forEach((each, process) -> before.put(each, processorMillis(process)));
-        LockSupport.parkNanos(idle.measured().toNanos());
+        LockSupport.parkNanos(times.measured().toNanos());
         processes.forEach((each, process) -> {
             double used = processorMillis(process) - before.getOrDefault(each, 0.0);
-            note(each, Cost.IDLE_CPU, 100 * used / idle.measured().toMillis());
+            note(each, Cost.IDLE_CPU, 100 * used / times.measured().toMillis());
             note(each, Cost.RESIDENT, ResidentMemory.nowKib(process.pid()).orElse(0) / 1024.0);
         });
         List<Long> footprint = service.footprint();
@@ -221,7 +238,13 @@ public final class EmbeddingRounds {
         };
     }
 
-    private List<String> murmuration(int number, List<Integer> ports, Path folder) throws IOException {
+    /** @param provider of Akka's actors: "local" is without remoting */
+    private Member murmuration(Path libraries, String provider) {
+        return (number, ports, folder) -> home.serviceJvm(
+                libraries, nodeOptions(number, ports, folder, provider), CODE + "coordination.NodeInService");
+    }
+
+    private static List<String> nodeOptions(int number, List<Integer> ports, Path folder, String provider) {
         List<String> options = new ArrayList<>(JVM);
         options.add("-Dmurmuration.membership.name=n" + (number + 1));
         options.add("-Dmurmuration.membership.cluster-name=bench");
@@ -229,8 +252,8 @@ public final class EmbeddingRounds {
         options.add("-Dmurmuration.membership.seeds=" + String.join(",", addresses(ports)));
         options.add("-Dmurmuration.consensus.expect=" + ports.size());
         options.add("-Dmurmuration.consensus.data-dir=" + folder.resolve("data"));
-        options.add("-Dakka.actor.provider=local");
-        return home.serviceJvm(options, CODE + "coordination.NodeInService");
+        options.add("-Dakka.actor.provider=" + provider);
+        return options;
     }
 
     private List<String> hazelcast(int number, List<Integer> ports, Path folder) {

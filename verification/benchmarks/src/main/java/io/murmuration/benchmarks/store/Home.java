@@ -91,11 +91,17 @@ public record Home(Path benchmarks) {
 
     /** The same with only the libraries that a service gets with murmuration-consensus-actors. */
     public List<String> serviceJvm(List<String> options, String main) throws IOException {
-        try (Stream<Path> jars = Files.list(app().resolve("lib"))) {
+        return serviceJvm(libraries(), options, main);
+    }
+
+    /** The same with the libraries in a folder, which may be those of another release. */
+    List<String> serviceJvm(Path folder, List<String> options, String main) throws IOException {
+        try (Stream<Path> jars = Files.list(folder)) {
             String libraries = jars.filter(jar -> !NOT_IN_SERVICES
                             .matcher(String.valueOf(jar.getFileName()))
                             .lookingAt())
                     .map(Path::toString)
+                    .sorted()
                     .collect(Collectors.joining(File.pathSeparator));
             return ownJvm(options, libraries, main);
         }
@@ -106,6 +112,11 @@ public record Home(Path benchmarks) {
         command.addAll(options);
         command.addAll(List.of("-cp", app().resolve("benchmarks.jar") + File.pathSeparator + libraries, main));
         return command;
+    }
+
+    /** The folder with the jars of this build. */
+    Path libraries() {
+        return app().resolve("lib");
     }
 
     private Path app() {
