@@ -17,6 +17,8 @@ final class DiskQuota {
     /** What the disk of a replica holds. */
     record Held(long replica, long bytes) {}
 
+    private static final Comparator<Held> LARGEST_FIRST = (one, other) -> Long.compare(other.bytes(), one.bytes());
+
     private final ReplicaContext context;
     private final TreeMap<Long, Long> reported = new TreeMap<>();
 
@@ -56,7 +58,7 @@ final class DiskQuota {
             // What is accepted now will be committed with one of the others.
             disks.addAll(silent);
         }
-        disks.sort(Comparator.comparingLong(Held::bytes).reversed());
+        disks.sort(LARGEST_FIRST);
         // An entry is committed only if a majority can store it. A larger state would leave the
         // group unable to commit even the deletions that free space.
         return disks.size() < majority ? new Held(0, Long.MAX_VALUE) : disks.get(majority - 1);

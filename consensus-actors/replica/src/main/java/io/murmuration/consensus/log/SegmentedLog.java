@@ -295,6 +295,8 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
             if (space.isShort(snapshotBytes)) {
                 snapshots.dropPrevious(index.baseIndex());
                 segmentPool.shrink(space);
+            } else if (segmentPool.hasNext()) {
+                return space; // nothing changes it, and an idle log is here every second
             }
             prepareIfThereIsSpace();
             return disk.space();

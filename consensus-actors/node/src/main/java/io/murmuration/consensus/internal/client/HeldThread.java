@@ -7,8 +7,10 @@ import io.murmuration.membership.internal.variant.Variant;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContext;
 
 /** Logs where the client thread is when a callback of the application has held it for a second. */
 final class HeldThread implements Runnable {
@@ -34,19 +36,22 @@ final class HeldThread implements Runnable {
 
     private final EventLoop loop;
     private final Thread thread;
+    private final Executor reports;
     private long turn;
     private int looks;
 
-    private HeldThread(EventLoop loop, Thread thread) {
+    private HeldThread(EventLoop loop, Thread thread, Executor reports) {
         this.loop = loop;
         this.thread = thread;
+        this.reports = reports;
     }
 
     /** Looks at the current thread until the actor system ends, if it is an event loop. */
     static void watch(ActorSystem<?> system) {
         if (EventLoop.runsThisThread()) {
-            HeldThread watch = new HeldThread(EventLoop.current(), Thread.currentThread());
-            system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, watch, OwnDispatcher.of(system));
+            HeldThread watch = new HeldThread(EventLoop.current(), Thread.currentThread(), OwnDispatcher.of(system));
+            // On the thread of the timers, so that an idle node wakes no other.
+            system.scheduler().scheduleWithFixedDelay(LOOK, LOOK, watch, ExecutionContext.fromExecutor(Runnable::run));
         }
     }
 
@@ -56,7 +61,9 @@ final class HeldThread implements Runnable {
         looks = now == 0 ? 0 : now == turn ? looks + 1 : 1;
         turn = now;
         if (looks == LOOKS) {
-            report(thread.getState(), thread.getStackTrace());
+            Thread.State state = thread.getState();
+            StackTraceElement[] calls = thread.getStackTrace();
+            reports.execute(() -> report(state, calls));
         }
     }
 
