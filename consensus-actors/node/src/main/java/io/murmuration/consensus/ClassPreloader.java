@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import io.murmuration.membership.internal.variant.Variant;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ final class ClassPreloader {
 
     /**
      * What a start loads until its first write, in that order. A word that ends with a dot is the
-     * package of the words after it. {@code StartCostTest} writes the list.
+     * package of the words after it, and {@code ~} that of Akka. {@code StartCostTest} writes it.
      */
     static final String LIST = "start-classes.txt";
 
@@ -42,7 +43,7 @@ final class ClassPreloader {
             for (StringTokenizer words = new StringTokenizer(text); words.hasMoreTokens(); ) {
                 String word = words.nextToken();
                 if (word.endsWith(".")) {
-                    prefix = word;
+                    prefix = word.replace("~", Variant.PACKAGE);
                 } else {
                     names.add(prefix + word);
                 }

@@ -94,7 +94,7 @@ final class OwnSystem {
     /**
      * Lets Akka start some of its parts when something uses them, not at once: each would load
      * hundreds of classes. Without remoting no message is serialized, and no stream runs. The
-     * receptionist has work of its own only in Akka's cluster, which an untrusting node cannot join.
+     * receptionist has work of its own only in Akka's cluster, which untrusted-mode rules out.
      */
     private static Config withoutUnused(Config settings) {
         SettingsReader read = SettingsReader.of(settings);

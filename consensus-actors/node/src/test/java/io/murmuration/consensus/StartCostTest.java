@@ -133,7 +133,8 @@ class StartCostTest {
         String prefix = "";
         for (String name : classes) {
             String own = name.substring(0, name.lastIndexOf('.') + 1);
-            String words = (own.equals(prefix) ? "" : own + " ") + name.substring(own.length());
+            String heading = own.replaceFirst("^" + Variant.PACKAGE, "~") + " ";
+            String words = (own.equals(prefix) ? "" : heading) + name.substring(own.length());
             prefix = own;
             if (!line.isEmpty() && line.length() + words.length() >= 120) {
                 lines.add(line.toString());
