@@ -35,7 +35,7 @@ final class OwnSystem {
               log-dead-letters = off
               log-dead-letters-during-shutdown = off
             }
-            """.formatted(OwnScheduler.class.getName());
+            """.replace("%s", OwnScheduler.class.getName());
 
     private static final Duration REMOTING_PATIENCE = Duration.ofSeconds(10);
 

@@ -39,7 +39,12 @@ final class DiskQuota {
     Held ofMajority() {
         Raft raft = context.raft();
         ReplicaSet voters = raft.configuration().voters();
-        reported.keySet().removeIf(replica -> !raft.configuration().contains(replica));
+        if (!reported.isEmpty()) {
+            reported.keySet().removeIf(replica -> !raft.configuration().contains(replica));
+        }
+        if (voters.size() == 1 && voters.at(0) == raft.id()) {
+            return new Held(raft.id(), context.diskHeldBytes());
+        }
         List<Held> disks = new ArrayList<>();
         List<Held> silent = new ArrayList<>();
         for (int i = 0; i < voters.size(); i++) {

@@ -2,7 +2,6 @@ package io.murmuration.consensus.group;
 
 import io.murmuration.consensus.machine.Reserve;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** By how much each reserve grows through requests that are admitted and not applied yet. */
@@ -16,6 +15,7 @@ final class PendingReserves {
 
     private final ArrayDeque<Batch> logged = new ArrayDeque<>();
     private final long[] sums = new long[KINDS];
+    private long total;
     private long @Nullable [] admitted;
 
     void admit(Reserve reserve, long bytes) {
@@ -24,6 +24,7 @@ final class PendingReserves {
         }
         admitted[reserve.ordinal()] += bytes;
         sums[reserve.ordinal()] += bytes;
+        total += bytes;
     }
 
     /** What was admitted since the last call is in the log up to this index, or never will be. */
@@ -40,12 +41,13 @@ final class PendingReserves {
             long[] bytes = logged.removeFirst().bytes;
             for (int i = 0; i < KINDS; i++) {
                 sums[i] -= bytes[i];
+                total -= bytes[i];
             }
         }
     }
 
     long bytes() {
-        return Arrays.stream(sums).sum();
+        return total;
     }
 
     long bytesOf(Reserve reserve) {

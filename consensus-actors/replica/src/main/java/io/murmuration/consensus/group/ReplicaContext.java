@@ -72,7 +72,7 @@ final class ReplicaContext {
 
     /** Returns how much state the own disk holds. */
     long diskHeldBytes() {
-        return disk.equals(DiskSpace.UNLIMITED) ? Long.MAX_VALUE : disk.heldBytes(snapshotRoomBytes);
+        return disk.freeBytes() == Long.MAX_VALUE ? Long.MAX_VALUE : disk.heldBytes(snapshotRoomBytes);
     }
 
     boolean hasBegun() {

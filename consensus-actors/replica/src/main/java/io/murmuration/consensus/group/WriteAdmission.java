@@ -89,7 +89,9 @@ final class WriteAdmission {
         Configuration now = context.raft().configuration();
         heldBytes = Long.MAX_VALUE;
         isSure = true;
-        reported.keySet().removeIf(replica -> !now.contains(replica));
+        if (!reported.isEmpty()) {
+            reported.keySet().removeIf(replica -> !now.contains(replica));
+        }
         look(now.voters());
         look(now.outgoing());
         DiskQuota.Held disk = disks.ofMajority();

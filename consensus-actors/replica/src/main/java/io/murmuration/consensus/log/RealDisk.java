@@ -1,5 +1,6 @@
 package io.murmuration.consensus.log;
 
+import io.murmuration.consensus.raft.DiskSpace;
 import io.murmuration.security.PrivateFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -135,6 +136,24 @@ public final class RealDisk implements Disk {
         // The second way reads the table of mounts, but tells an error from a full disk.
         long free = directory.toFile().getUsableSpace();
         return free > 0 ? free : Files.getFileStore(directory).getUsableSpace();
+    }
+
+    /** Opens no file, since an idle node does this every second. */
+    @Override
+    public DiskSpace space() throws IOException {
+        long free = freeBytes();
+        java.io.File[] files = directory.toFile().listFiles();
+        if (files == null || free == Long.MAX_VALUE) {
+            return Disk.super.space(); // which throws the reason why they cannot be listed
+        }
+        long taken = 0;
+        for (java.io.File file : files) {
+            String name = file.getName();
+            if (!name.equals(FileNames.LOCK) && !OF_THE_SYSTEM.matcher(name).matches() && file.isFile()) {
+                taken += file.length();
+            }
+        }
+        return new DiskSpace(free, taken);
     }
 
     @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmuration.consensus.raft.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -20,6 +21,18 @@ class RealDiskTest {
 
     @TempDir
     Path folder;
+
+    @Test
+    void theSpaceThatIsTakenIsThatOfTheFilesOfTheLog() throws IOException {
+        Files.write(folder.resolve("one"), new byte[100]);
+        Files.write(folder.resolve("two"), new byte[20]);
+        Files.write(folder.resolve(FileNames.LOCK), new byte[3]);
+        Files.write(folder.resolve("core.7"), new byte[4_000]);
+        Files.write(Files.createDirectory(folder.resolve("folder")).resolve("three"), new byte[50_000]);
+
+        assertThat(new RealDisk(folder).space().takenBytes()).isEqualTo(120);
+        assertThatThrownBy(new RealDisk(folder.resolve("one"))::space).isInstanceOf(IOException.class);
+    }
 
     @Test
     void aLogSurvivesNewSegmentsCompactionsAndOpenings() throws IOException {

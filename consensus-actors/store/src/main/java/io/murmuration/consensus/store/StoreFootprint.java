@@ -108,8 +108,8 @@ final class StoreFootprint implements HeapEstimate {
             boolean fits = now.quotaBytes() >= live + margin / 2 && now.quotaBytes() <= live + 2 * margin;
             quota = fits ? now.quotaBytes() : live + margin;
         }
-        Bounds wanted = new Bounds(quota, history);
-        return wanted.equals(now) ? null : StoreCodec.encodeBounds(wanted);
+        boolean fits = quota == now.quotaBytes() && history == now.historyBytes();
+        return fits ? null : StoreCodec.encodeBounds(new Bounds(quota, history));
     }
 
     private long historyBytes(long heldBytes, long now) {

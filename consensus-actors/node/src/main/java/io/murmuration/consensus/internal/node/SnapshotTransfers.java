@@ -96,6 +96,9 @@ final class SnapshotTransfers {
         if (receiver.tick(pace)) {
             files.tell(new SnapshotActor.Discard());
         }
+        if (senders.isEmpty()) {
+            return;
+        }
         for (long peer : List.copyOf(senders.keySet())) {
             SnapshotSender sender = senders.get(peer);
             if (sender != null) {

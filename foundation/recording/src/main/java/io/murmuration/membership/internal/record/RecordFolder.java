@@ -11,7 +11,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -49,6 +48,7 @@ public final class RecordFolder {
     static final int MAX_FILES = 256;
 
     private static final int MAX_WAITING = 256;
+    private static final int DIGITS = 6;
     private static final Pattern NAME = Pattern.compile("(.+)-(\\d{6,18})(\\.incident)?\\.rec");
     private static final Logger LOG = LoggerFactory.getLogger(RecordFolder.class);
 
@@ -77,7 +77,7 @@ public final class RecordFolder {
         OutputStream create(Path file) throws IOException;
     }
 
-    private record Part(long number, OutputStream out) {}
+    private record Part(long number, Path file, OutputStream out) {}
 
     private RecordFolder(
             Path folder, boolean shared, long ringBytes, RecordClock clock, @Nullable ThreadPoolExecutor writer) {
@@ -167,7 +167,7 @@ public final class RecordFolder {
                 Files.delete(file);
                 throw e;
             }
-            open.put(core, new Part(number, out));
+            open.put(core, new Part(number, file, out));
         });
     }
 
@@ -192,8 +192,7 @@ public final class RecordFolder {
                     if (part == null || failed.contains(core)) {
                         return;
                     }
-                    Path file = folderOf(core).resolve(name(core, part.number));
-                    if (Files.notExists(file) && Files.notExists(kept(file))) {
+                    if (Files.notExists(part.file) && Files.notExists(kept(part.file))) {
                         // It was moved, as by a recovery. The next part makes a new file.
                         failed.add(core);
                         dropped.incrementAndGet();
@@ -298,7 +297,8 @@ public final class RecordFolder {
     }
 
     private static String name(RecordHead.Core core, long number) {
-        return String.format(Locale.ROOT, "%s-%06d.rec", core.name(), number);
+        String digits = Long.toString(number);
+        return core.name() + "-" + "0".repeat(Math.max(0, DIGITS - digits.length())) + digits + ".rec";
     }
 
     private NavigableMap<Long, Path> partsOf(RecordHead.Core core) throws IOException {

@@ -17,7 +17,19 @@ public record RecordHead(Core core, long wallMillis, long nanos, String release)
      * @param name of the record; a part of the names of its files
      * @param node name of its node
      */
-    public record Core(Kind kind, String name, String node) {}
+    public record Core(Kind kind, String name, String node) {
+
+        // The generated methods take milliseconds to link, and every node uses these as it starts.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Core core && kind == core.kind && name.equals(core.name) && node.equals(core.node);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * name.hashCode() + node.hashCode();
+        }
+    }
 
     /** The kinds of cores. The numbers are part of the format. */
     public enum Kind {
