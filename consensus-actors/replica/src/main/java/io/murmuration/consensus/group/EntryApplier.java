@@ -50,7 +50,9 @@ final class EntryApplier {
     }
 
     void take(List<Entry> committed) {
-        waiting.addAll(committed);
+        if (!committed.isEmpty()) {
+            waiting.addAll(committed);
+        }
     }
 
     /** Discards the waiting entries, because a snapshot replaces them. */
