@@ -81,7 +81,7 @@ public final class RealDisk implements Disk {
         Files.deleteIfExists(path);
         RealFile file = new RealFile(path, new RandomAccessFile(path.toFile(), "rw"));
         try {
-            byte[] zeros = new byte[(int) Math.min(sizeBytes, Integer.getInteger("fill", SYNC_BYTES))];
+            byte[] zeros = new byte[(int) Math.min(sizeBytes, SYNC_BYTES)];
             for (long at = 0; at < sizeBytes; at += zeros.length) {
                 file.write(at, zeros, 0, (int) Math.min(sizeBytes - at, zeros.length));
             }

@@ -54,7 +54,7 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     private static final long AVERAGED = 8;
 
     /** Larger writes are left to the log's thread, so that the caller can continue. */
-    private static final long HERE_BYTES_MAX = Long.getLong("here", 32 << 10);
+    private static final long HERE_BYTES_MAX = 32 << 10;
 
     private record Queued(StorageAppend append, long bytes, long takenNanos) {}
 
