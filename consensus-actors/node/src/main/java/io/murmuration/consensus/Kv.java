@@ -1,6 +1,5 @@
 package io.murmuration.consensus;
 
-import io.murmuration.consensus.command.StoreFormat;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Children;
@@ -19,6 +18,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.command.StoreFormat;
 import io.murmuration.consensus.consul.ConsulCodec;
 import io.murmuration.consensus.consul.ConsulRequest;
 import io.murmuration.consensus.consul.ConsulResult;
@@ -196,7 +196,8 @@ public final class Kv {
     }
 
     private CompletionStage<Long> put(Op.Put put) {
-        return groupClient.command(() -> StoreCodec.encode(Txn.of(put)), answer -> StoreFormat.revisionOf(answer, true));
+        return groupClient.command(
+                () -> StoreCodec.encode(Txn.of(put)), answer -> StoreFormat.revisionOf(answer, true));
     }
 
     /**

@@ -43,11 +43,16 @@ class StartCostTest {
 
         public static void main(String[] arguments) throws Exception {
             Murmuration node = Murmuration.start(Map.of(
-                    "murmuration.membership.name", "alone",
-                    "murmuration.membership.bind.port", 0,
-                    "murmuration.consensus.expect", 1,
-                    "murmuration.consensus.data-dir", arguments[0],
-                    "akka.actor.provider", arguments[1]));
+                    "murmuration.membership.name",
+                    "alone",
+                    "murmuration.membership.bind.port",
+                    0,
+                    "murmuration.consensus.expect",
+                    1,
+                    "murmuration.consensus.data-dir",
+                    arguments[0],
+                    "akka.actor.provider",
+                    arguments[1]));
             node.awaitCluster(Duration.ofMinutes(1));
             node.coordination().kv().put("first", "write").toCompletableFuture().get();
             Runtime.getRuntime().halt(0);

@@ -42,7 +42,8 @@ class WriteCostTest {
     @Test
     void aWriteOf256BytesAllocatesAtMost6KiBInThreeNodesAndTheirClient() throws InterruptedException {
         for (String name : List.of("a", "b", "c")) {
-            String settings = "murmuration.consensus { expect = 3, storage = disk, raft.segment-size = 64 MiB, data-dir = \"%s\" }";
+            String settings =
+                    "murmuration.consensus { expect = 3, storage = disk, raft.segment-size = 64 MiB, data-dir = \"%s\" }";
             nodes.add(TestNode.joined(name, settings.formatted(folder.resolve(name)), nodes));
         }
         nodes.stream().map(node -> node.coordination.start()).toList().forEach(TestNode::get);

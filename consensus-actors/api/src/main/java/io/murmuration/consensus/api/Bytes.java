@@ -1,10 +1,7 @@
 package io.murmuration.consensus.api;
 
 import io.murmuration.security.internal.Fingerprint;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -15,7 +12,6 @@ import java.util.Arrays;
 public final class Bytes implements Comparable<Bytes> {
 
     public static final Bytes EMPTY = new Bytes(new byte[0]);
-
 
     /** Up to this length, the first compiler makes a loop faster than the JDK's comparison. */
     private static final int SHORT_BYTES = 16;

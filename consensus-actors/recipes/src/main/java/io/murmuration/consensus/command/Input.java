@@ -1,6 +1,5 @@
 package io.murmuration.consensus.command;
 
-import java.util.Arrays;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.Compare.Relation;
@@ -13,6 +12,7 @@ import io.murmuration.consensus.api.Reason;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
@@ -109,7 +109,10 @@ public final class Input {
     }
 
     private int intAt(int from) {
-        return bytes[from] << 24 | (bytes[from + 1] & 0xff) << 16 | (bytes[from + 2] & 0xff) << 8 | (bytes[from + 3] & 0xff);
+        return bytes[from] << 24
+                | (bytes[from + 1] & 0xff) << 16
+                | (bytes[from + 2] & 0xff) << 8
+                | (bytes[from + 3] & 0xff);
     }
 
     public boolean flag() {
@@ -130,8 +133,8 @@ public final class Input {
     /** Reads elements one after the other. */
     public <T> List<T> list(int count, Function<Input, T> element) {
         if (count <= 1) {
- return count == 1 ? List.of(element.apply(this)) : List.of();
- }
+            return count == 1 ? List.of(element.apply(this)) : List.of();
+        }
         List<T> list = new ArrayList<>(Math.min(count, Limits.OPS)); // there may be fewer bytes
         for (int i = 0; i < count; i++) {
             list.add(element.apply(this));
@@ -200,8 +203,8 @@ public final class Input {
     public <T> T oneOf(List<T> all, String what) {
         int place = u1();
         if (place >= all.size()) {
- throw CoordinationException.refused(Reason.MALFORMED, what + " is unknown");
- }
+            throw CoordinationException.refused(Reason.MALFORMED, what + " is unknown");
+        }
         return all.get(place);
     }
 
@@ -300,7 +303,9 @@ public final class Input {
         }
     }
 
-    /** Moves on by this many bytes, after checking that they are there. Returns where they begin. */
+    /**
+     * Moves on by this many bytes, after checking that they are there. Returns where they begin.
+     */
     private int take(int length) {
         if (end - at < length) {
             throw CoordinationException.refused(Reason.MALFORMED, "the bytes are truncated");

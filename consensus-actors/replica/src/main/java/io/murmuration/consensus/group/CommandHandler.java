@@ -1,7 +1,5 @@
 package io.murmuration.consensus.group;
 
-import io.murmuration.consensus.machine.Growth;
-import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
@@ -10,7 +8,9 @@ import io.murmuration.consensus.exchange.Request.CloseSession;
 import io.murmuration.consensus.exchange.Request.Command;
 import io.murmuration.consensus.exchange.Request.OpenSession;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.Proposal;
@@ -173,7 +173,8 @@ final class CommandHandler {
             boolean isLong = open.lease() && open.ttlMillis() > SessionTable.LONG_TTL_MILLIS;
             return (isLong || open.creation() != 0) && context.state.level() < FeatureLevel.ETCD;
         }
-        return innerOf(request) instanceof Command command && levelOf(command, context.state.levelOf(ByteBuffer.wrap(command.command()))) > context.state.level();
+        return innerOf(request) instanceof Command command
+                && levelOf(command, context.state.levelOf(ByteBuffer.wrap(command.command()))) > context.state.level();
     }
 
     /** @param level that the state machine needs for it */
@@ -210,8 +211,7 @@ final class CommandHandler {
             return;
         }
         // The quota may add one proposal.
-        int most =
-                admit(Math.min(queue.count() - permits.waiting(), Proposals.MOST - 1 - proposals.count()));
+        int most = admit(Math.min(queue.count() - permits.waiting(), Proposals.MOST - 1 - proposals.count()));
         for (int i = 0; i < most; i++) {
             payloads.add(encode(queue.request(i)));
         }
@@ -258,7 +258,8 @@ final class CommandHandler {
             }
             long growth = quota.growth(request, needed, pending);
             if (growth < 0) {
-                context.respond(queue.origin(i), quota.refusal(growth, request, needed).of(id, quota.takenBytes()));
+                context.respond(
+                        queue.origin(i), quota.refusal(growth, request, needed).of(id, quota.takenBytes()));
                 continue;
             }
             pending += growth;

@@ -11,7 +11,6 @@ import io.murmuration.consensus.machine.Reserve;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.session.SessionTable;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -191,9 +190,7 @@ final class WriteAdmission {
         if (request instanceof OpenSession open && !sessions().isOpen(open.session())) {
             return Growth.of(SESSION_BYTES, open.lease() ? Reserve.LEASES : Reserve.SESSIONS);
         }
-        return request instanceof Command command && !isRepeated(command)
-                ? ofCommand
-                : Growth.NONE;
+        return request instanceof Command command && !isRepeated(command) ? ofCommand : Growth.NONE;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.murmuration.consensus.log;
 
-import java.util.concurrent.Semaphore;
 import io.murmuration.consensus.api.Histogram;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.DiskSpace;
@@ -13,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,9 @@ public interface Chunks {
         void write(byte[] bytes, int length);
     }
 
-    /** Passes on all remaining parts. Unlike {@link #next}, it may use one array for all of them. */
+    /**
+     * Passes on all remaining parts. Unlike {@link #next}, it may use one array for all of them.
+     */
     default void writeTo(Sink sink) {
         for (byte[] part = next(); part != null; part = next()) {
             sink.write(part, part.length);

@@ -68,7 +68,10 @@ final class Incoming implements Connection.Owner {
                 encryption == null
                         ? ByteStream.plain(channel)
                         : TlsStream.accepting(
-                                shared.loop, shared.loop.tls(), encryption.keys().current(), channel));
+                                shared.loop,
+                                shared.loop.tls(),
+                                encryption.keys().current(),
+                                channel));
     }
 
     @Override
@@ -161,8 +164,8 @@ final class Incoming implements Connection.Owner {
             return;
         }
         long patience = shared.settings.patience().silenceLimit().toNanos();
-        boolean stuck = (!queue.isEmpty() || connection.isBlocked())
-                && nowNanos - connection.lastProgressNanos() > patience;
+        boolean stuck =
+                (!queue.isEmpty() || connection.isBlocked()) && nowNanos - connection.lastProgressNanos() > patience;
         if (stuck && (!transport.hasRoomForAnswers() || shared.pool.isScarce())) {
             end("the peer stopped reading its responses, and other connections need the memory");
         } else if (shared.pool.isScarce() && connection.stallsSince(nowNanos - patience)) {

@@ -114,7 +114,10 @@ final class ResponseCodec {
             case WireNumbers.NOT_LEADER -> new NotLeader(id, in.i8(), in.text());
             case WireNumbers.RENEWED -> new Renewed(id, in.longs(), in.longs());
             case WireNumbers.WATCHED ->
-                new Watched(id, readEvents(in), in.hasMore() ? Arrays.stream(in.longs()).boxed().toList() : List.of());
+                new Watched(
+                        id,
+                        readEvents(in),
+                        in.hasMore() ? Arrays.stream(in.longs()).boxed().toList() : List.of());
             case WireNumbers.SESSIONS -> new Sessions(id, readSessions(in));
             case WireNumbers.GROUP -> new Group(id, readStatus(in));
             case WireNumbers.AUTOPILOT -> new Autopilot(id, readReport(in));

@@ -41,7 +41,10 @@ final class TestTransport implements AutoCloseable {
 
     /** Opens one of the two transports of a node. */
     TestTransport(SocketSettings settings, OwnPort own, boolean listens) {
-        transport = ask(() -> (listens ? SocketTransport.open(settings, receiver()) : SocketTransport.dialling(settings, receiver())).joinedBy(own));
+        transport = ask(() -> (listens
+                        ? SocketTransport.open(settings, receiver())
+                        : SocketTransport.dialling(settings, receiver()))
+                .joinedBy(own));
         endpoint = transport.endpoint();
     }
 

@@ -1,9 +1,9 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.WatchEvent.Change;
+import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.machine.Growth;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.command.Output;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

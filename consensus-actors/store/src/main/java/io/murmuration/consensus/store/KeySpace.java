@@ -1,6 +1,5 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.security.internal.Fingerprint;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
@@ -9,6 +8,7 @@ import io.murmuration.consensus.lock.LockKey;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.WorkBudget;
+import io.murmuration.security.internal.Fingerprint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

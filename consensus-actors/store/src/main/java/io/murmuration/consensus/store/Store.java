@@ -1,8 +1,5 @@
 package io.murmuration.consensus.store;
 
-import java.util.function.LongSupplier;
-import io.murmuration.consensus.machine.Assessment;
-import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
@@ -17,6 +14,7 @@ import io.murmuration.consensus.barrier.LatchState;
 import io.murmuration.consensus.barrier.LatchTable;
 import io.murmuration.consensus.barrier.Party;
 import io.murmuration.consensus.command.Input;
+import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.command.StoreFormat;
 import io.murmuration.consensus.command.StoreQuery;
@@ -38,6 +36,7 @@ import io.murmuration.consensus.lock.LockTable;
 import io.murmuration.consensus.lock.ProclaimCommand;
 import io.murmuration.consensus.lock.ReleaseCommand;
 import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.HeapEstimate;
@@ -68,6 +67,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +202,7 @@ public final class Store implements StateMachine, History {
     @Override
     public byte[] apply(Applied at, ByteBuffer bytes) {
         return StoreFormat.answer(
- ofCommand,
+                ofCommand,
                 answer -> {
                     StoreCommand command = read(bytes);
                     Caller caller = at.caller();
@@ -222,7 +222,8 @@ public final class Store implements StateMachine, History {
     }
 
     byte[] query(ByteBuffer query, Sight sight) {
-        return StoreFormat.answer(ofQuery, answer -> readQuery(query, sight).answer().accept(answer), newestRevision);
+        return StoreFormat.answer(
+                ofQuery, answer -> readQuery(query, sight).answer().accept(answer), newestRevision);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.command.StoreCommand;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.HeapEstimate;
 import io.murmuration.consensus.machine.Reserve;

@@ -1,6 +1,5 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.security.internal.Fingerprint;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyValue;
@@ -11,6 +10,7 @@ import io.murmuration.consensus.machine.ChunkReader;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.IncrementalTask;
 import io.murmuration.consensus.machine.WorkBudget;
+import io.murmuration.security.internal.Fingerprint;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.murmuration.consensus.store;
 
-import io.murmuration.security.internal.Fingerprint;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.store.TreeNode.Visitor;
+import io.murmuration.security.internal.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**

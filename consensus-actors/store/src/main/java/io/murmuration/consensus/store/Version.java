@@ -1,12 +1,12 @@
 package io.murmuration.consensus.store;
 
-import org.jspecify.annotations.Nullable;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.machine.Growth;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key at one revision. Key and value lie in one array, since each further object costs heap and

@@ -92,7 +92,8 @@ final class LateWatches {
         Reading reading = new Reading((isTurnOfOldest ? cohorts.pollFirstEntry() : cohorts.pollLastEntry()).getValue());
         boolean isKept = reading.cohort.next >= history.compactedBelow();
         if (isKept) {
-            history.read(reading.cohort.next, sliceBytes, (revision, changes) -> reading.take(revision, changes, steps));
+            history.read(
+                    reading.cohort.next, sliceBytes, (revision, changes) -> reading.take(revision, changes, steps));
         }
         Cohort cohort = reading.cohort;
         if (!isKept || cohort.next > history.revision()) {

@@ -411,7 +411,8 @@ public final class WatchHub implements WatchService {
         if (!ids.isEmpty()) {
             // Their changes have all been sent: each call of this hub ends with its responses.
             List<WatchEvent> progress = List.of(new WatchEvent.Progress(current.head()));
-            responder.respond(connection.origin, new Response.Watched(ids.get(0), progress, ids.subList(1, ids.size())));
+            responder.respond(
+                    connection.origin, new Response.Watched(ids.get(0), progress, ids.subList(1, ids.size())));
         }
     }
 

@@ -55,7 +55,8 @@ public final class ManyClients {
             for (int node = 0; node < Site.SERVERS; node++) {
                 nodes.add(children.start(product.server(site, node), site.folder(node), false));
             }
-            ManyClients run = new ManyClients(withKeys ? product.keys(site, "client").toString() : "");
+            ManyClients run =
+                    new ManyClients(withKeys ? product.keys(site, "client").toString() : "");
             // One client waits for the cluster, so that the others find it running.
             run.start(1, home, site, children);
             run.writeAll(folder);

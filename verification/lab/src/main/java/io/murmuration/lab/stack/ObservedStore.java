@@ -1,8 +1,8 @@
 package io.murmuration.lab.stack;
 
-import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.machine.Access;
 import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.Assessment;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.Holding;
 import io.murmuration.consensus.machine.IncrementalTask;

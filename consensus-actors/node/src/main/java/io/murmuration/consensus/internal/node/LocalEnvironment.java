@@ -1,6 +1,5 @@
 package io.murmuration.consensus.internal.node;
 
-import io.murmuration.consensus.transport.OwnPort;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Premises;
@@ -11,6 +10,7 @@ import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.transport.ArteryTransport;
 import io.murmuration.consensus.transport.EventLoop;
+import io.murmuration.consensus.transport.OwnPort;
 import io.murmuration.consensus.transport.SocketSettings;
 import io.murmuration.consensus.transport.SocketTransport;
 import io.murmuration.consensus.transport.Transport;
@@ -180,7 +180,9 @@ public record LocalEnvironment(ActorSystem<?> system, CoordinationSettings setti
 
     @Override
     public Transport dialling(Executor owner, Transport.Receiver receiver) {
-        return settings.network().artery() ? artery(receiver) : SocketTransport.dialling(sockets(), receiver).joinedBy(own);
+        return settings.network().artery()
+                ? artery(receiver)
+                : SocketTransport.dialling(sockets(), receiver).joinedBy(own);
     }
 
     private Transport artery(Transport.Receiver receiver) {
