@@ -43,7 +43,7 @@ class WriteCostTest {
     void aWriteOf256BytesAllocatesAtMost6KiBInThreeNodesAndTheirClient() throws InterruptedException {
         for (String name : List.of("a", "b", "c")) {
             String settings =
-                    "murmuration.consensus { expect = 3, storage = disk, raft.segment-size = 64 MiB, data-dir = \"%s\" }";
+                    "murmuration.consensus { expect = 3, storage = disk, raft.segment-size = 64M, data-dir = \"%s\" }";
             nodes.add(TestNode.joined(name, settings.formatted(folder.resolve(name)), nodes));
         }
         nodes.stream().map(node -> node.coordination.start()).toList().forEach(TestNode::get);

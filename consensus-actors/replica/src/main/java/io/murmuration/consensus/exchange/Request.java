@@ -135,6 +135,10 @@ public sealed interface Request {
             this(id, spec, null, false);
         }
 
+        public OpenWatch(long id, WatchSpec spec, @Nullable Caller caller) {
+            this(id, spec, caller, false);
+        }
+
         public OpenWatch of(Caller user) {
             return new OpenWatch(id, spec, user, sharesProgress);
         }

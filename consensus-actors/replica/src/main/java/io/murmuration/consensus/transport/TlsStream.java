@@ -151,7 +151,7 @@ public final class TlsStream implements ByteStream {
         boolean encrypted = first.get(first.position()) == HANDSHAKE_RECORD;
         stage = encrypted ? Stage.HANDSHAKE : Stage.PLAIN;
         if (encrypted) {
-            if (new String(first.array(), 0, first.limit(), StandardCharsets.ISO_8859_1).contains(OF_NODE)) {
+            if (StandardCharsets.ISO_8859_1.decode(first.duplicate()).toString().contains(OF_NODE)) {
                 rank = Calculations.Rank.NODE;
                 told(Owner::announced);
             }

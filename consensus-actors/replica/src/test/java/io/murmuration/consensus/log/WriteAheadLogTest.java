@@ -203,7 +203,7 @@ class WriteAheadLogTest {
     @Test
     void largeWritesAreLeftToTheLogsThread() {
         try (WriteAheadLog log = start()) {
-            assertThat(log.writeHere(List.of(append(entry(1, 1, 5000))))).isFalse();
+            assertThat(log.writeHere(List.of(append(entry(1, 1, 33_000))))).isFalse();
             assertThat(log.lastIndex()).isZero();
         }
     }

@@ -61,8 +61,8 @@ final class StackBugs {
             Bug.of("store", "a snapshot lacks the counters")
                     .at(
                             "store.StoreSnapshot",
-                            "scratch.u1(COUNTER).key(counter.prefix()).i8(ahead.number(counter.next()));",
-                            "scratch.u1(COUNTER).key(counter.prefix()).i8(1);")
+                            "beginRecord(COUNTER).key(counter.prefix()).i8(ahead.number(counter.next()));",
+                            "beginRecord(COUNTER).key(counter.prefix()).i8(1);")
                     .foundBy("STRICTLY_SERIALIZABLE", "SAME_STATE"));
 
     private StackBugs() {}

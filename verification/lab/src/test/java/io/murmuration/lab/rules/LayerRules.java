@@ -104,6 +104,7 @@ final class LayerRules {
                     "org.jspecify..",
                     TOP + "security.text")
             .or(nameMatching("java\\.security\\.(MessageDigest|NoSuchAlgorithmException)"))
+            .or(nameMatching(TOP + "security\\.internal\\.Fingerprint"))
             .or(nameMatching("java\\.net\\.URL(En|De)coder"))
             .and(not(nameMatching(WORLDLY))));
 

@@ -50,7 +50,7 @@ public record PortSettings(
 
     /** Returns how many HTTP and TCP checks run at a time. */
     int checksAtOnce() {
-        return (int) Math.min(2 * OpenFiles.ofProcess().part(2_048), memoryBytes / (8 << 10));
+        return (int) Math.min(2L * OpenFiles.ofProcess().part(2_048), memoryBytes / (8 << 10));
     }
 
     private static List<Network> networks(SettingsReader read) {
