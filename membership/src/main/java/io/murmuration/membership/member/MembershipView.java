@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -26,7 +25,7 @@ public record MembershipView(
         long epoch, long version, String self, SortedMap<String, Member> byName, boolean isolated) {
 
     public MembershipView {
-        byName = Collections.unmodifiableSortedMap(new TreeMap<>(byName));
+        byName = MemberMap.of(byName);
     }
 
     /** Returns all known members, including those that are dead or have left, sorted by name. */
@@ -79,7 +78,7 @@ public record MembershipView(
     }
 
     /**
-     * Returns the view after {@code event}.
+     * Returns the view after {@code event}. It shares all other members with this one.
      *
      * @throws IllegalArgumentException if the event is not the next one
      */
@@ -88,14 +87,12 @@ public record MembershipView(
             throw new IllegalArgumentException(
                     "event of version " + event.version() + " does not follow version " + version);
         }
-        SortedMap<String, Member> changed = byName;
+        MemberMap changed = MemberMap.of(byName);
         boolean nowIsolated = isolated;
         if (event instanceof MembershipEvent.MemberChanged change) {
-            changed = new TreeMap<>(byName);
-            changed.put(change.member().name(), change.member());
+            changed = changed.with(change.member().name(), change.member());
         } else if (event instanceof MembershipEvent.MemberRemoved removed) {
-            changed = new TreeMap<>(byName);
-            changed.remove(removed.id().name());
+            changed = changed.without(removed.id().name());
         } else if (event instanceof MembershipEvent.ViewIsolated) {
             nowIsolated = true;
         } else if (event instanceof MembershipEvent.ViewConnected) {

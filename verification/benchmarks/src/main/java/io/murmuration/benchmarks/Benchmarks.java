@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
             EntitiesCommand.class,
             LargeCommand.class,
             ClientsCommand.class,
+            MembersCommand.class,
             EmbeddingCommand.class,
             MembershipCommand.class
         },

@@ -54,6 +54,18 @@ public final class Progress {
 
     boolean learner;
 
+    /** Whether it is one of many learners, which get their entries in batches. */
+    boolean batched;
+
+    /** The last index of the batch that is sent to it. Later entries wait for the next one. */
+    long batchEnd;
+
+    /** The last index of the log at the last heartbeat. */
+    private long lastAtHeartbeat;
+
+    /** Whether it had all entries up to the heartbeat before, at the last one. */
+    private boolean keptUp;
+
     /** The last round of heartbeats in which it confirmed the leader. */
     long confirmedRound;
 
@@ -79,6 +91,19 @@ public final class Progress {
         sentCommit = 0;
         recentActive = false;
         activeBefore = false;
+        batchEnd = 0;
+        keptUp = false;
+    }
+
+    /** A heartbeat is due, and the log ends at this index. */
+    void heartbeat(long lastIndex) {
+        keptUp = match >= lastAtHeartbeat;
+        lastAtHeartbeat = lastIndex;
+    }
+
+    /** Returns whether it gets nothing before its next batch. One that catches up never waits. */
+    boolean awaitsBatch() {
+        return batched && state == State.REPLICATE && next > batchEnd;
     }
 
     /** The quorum has been checked. */
@@ -232,6 +257,11 @@ public final class Progress {
 
     public boolean isLearner() {
         return learner;
+    }
+
+    /** Returns whether it is a learner that gets batches, and lacks only the last two at most. */
+    public boolean keepsUpWithBatches() {
+        return batched && keptUp && state == State.REPLICATE;
     }
 
     /** Returns the number of unanswered messages with entries. */

@@ -143,6 +143,7 @@ public final class Raft {
             replica.heartbeatElapsed = 0;
             leaveJoint();
             reads.heartbeat();
+            replication.sendBatches();
         } else if (replica.isLeader()) {
             reads.askAgain();
         }
@@ -178,6 +179,7 @@ public final class Raft {
             listener.taken(new RaftInput.Step(message), nowNanos);
         }
         at(nowNanos);
+        replica.counters.messages += message.from() == replica.id() ? 0 : 1;
         if (message instanceof StorageAppended stored) {
             onStored(stored);
         } else if (isAnswer(message) && replica.tracker.get(message.from()) == null) {
@@ -268,6 +270,7 @@ public final class Raft {
 
     private void stepLeader(RaftMessage message) {
         if (message instanceof ReadIndex read) {
+            replication.onReadIndex(read.from());
             reads.onReadIndex(read);
             return;
         }
@@ -565,6 +568,7 @@ public final class Raft {
         taken(RaftInput.Take.TAKE, nowNanos);
         at(nowNanos);
         Ready ready = readyBuilder.take();
+        replica.counters.messages += ready.messages().size();
         if (listener != null) {
             listener.gave(ready);
         }
@@ -651,6 +655,12 @@ public final class Raft {
      */
     public Tracker tracker() {
         return replica.tracker;
+    }
+
+    /** Returns whether this is one of so many learners that the leader sends them batches. */
+    public boolean getsBatches() {
+        Progress own = replica.tracker.get(replica.id());
+        return own != null && own.batched;
     }
 
     public RaftCounters counters() {

@@ -8,6 +8,7 @@ public final class RaftCounters {
     long electionsWon;
     long stepDowns;
     long stalls;
+    long messages;
     long votesGranted;
     long ignoredInLease;
     long ignoredMessages;
@@ -90,5 +91,10 @@ public final class RaftCounters {
     /** Campaigns started early because of a hint. */
     public long hintedCampaigns() {
         return hintedCampaigns;
+    }
+
+    /** Returns the messages received from others, or sent without waiting for the disk. */
+    public long messages() {
+        return messages;
     }
 }

@@ -180,7 +180,7 @@ final class Reads {
         }
     }
 
-    /** Sends a heartbeat to all replicas. */
+    /** Sends a heartbeat to all replicas, apart from learners that get batches. */
     void heartbeat() {
         askAll();
         startRound();
@@ -230,7 +230,7 @@ final class Reads {
             Progress peer = replica.tracker.at(i);
             if (peer.id == replica.id()) {
                 peer.confirmedRound = round;
-            } else if (peer.quick || !majorityKnown) {
+            } else if (!peer.batched && (peer.quick || !majorityKnown)) {
                 replication.sendHeartbeat(peer, number, leaseNanos);
             }
         }

@@ -10,6 +10,9 @@ import java.util.List;
  * Log replication (Raft §5.3, §7). The leader sends to each peer as its {@link Progress} allows,
  * without waiting for its own disk (thesis §10.2.1). A follower appends the entries that match its
  * log.
+ *
+ * <p>Many learners get their entries in place of a heartbeat, or when they ask for a read index. So
+ * a write costs no message for them.
  */
 final class Replication {
 
@@ -23,7 +26,7 @@ final class Replication {
     void broadcastAppend() {
         for (int i = 0; i < replica.tracker.size(); i++) {
             Progress peer = replica.tracker.at(i);
-            if (peer.id != replica.id()) {
+            if (peer.id != replica.id() && !peer.awaitsBatch()) {
                 send(peer, true);
             }
         }
@@ -33,9 +36,45 @@ final class Replication {
     void sendMissing() {
         for (int i = 0; i < replica.tracker.size(); i++) {
             Progress peer = replica.tracker.at(i);
-            if (peer.id != replica.id()) {
+            if (peer.id != replica.id() && !peer.awaitsBatch()) {
                 send(peer, false);
             }
+        }
+    }
+
+    /** Sends each of many learners its batch, or else a heartbeat. */
+    void sendBatches() {
+        for (int i = 0; i < replica.tracker.size(); i++) {
+            Progress peer = replica.tracker.at(i);
+            if (peer.batched && peer.id != replica.id()) {
+                peer.heartbeat(replica.log.lastIndex());
+                // A probe is sent again after the reply to a heartbeat, and so is a lost batch.
+                if (peer.state != Progress.State.REPLICATE || !sendBatch(peer, false)) {
+                    sendHeartbeat(peer, 0, 0);
+                }
+            }
+        }
+    }
+
+    /** Handles a request for a read index: a client of that replica may wait for the entries. */
+    void onReadIndex(long asker) {
+        Progress peer = replica.tracker.get(asker);
+        if (peer != null && peer.awaitsBatch()) {
+            sendBatch(peer, peer.canBumpCommit(replica.log.committed()));
+        }
+    }
+
+    private boolean sendBatch(Progress peer, boolean evenIfEmpty) {
+        peer.batchEnd = replica.log.lastIndex();
+        boolean sent = send(peer, evenIfEmpty);
+        sendRest(peer);
+        return sent;
+    }
+
+    private void sendRest(Progress peer) {
+        boolean more = true;
+        while (more) {
+            more = !peer.awaitsBatch() && send(peer, false);
         }
     }
 
@@ -166,14 +205,11 @@ final class Replication {
             // Followers would otherwise learn the commit index only with the next entry or
             // heartbeat.
             broadcastAppend();
-        } else if (!self && peer.canBumpCommit(replica.log.committed())) {
+        } else if (!self && !peer.awaitsBatch() && peer.canBumpCommit(replica.log.committed())) {
             send(peer, true);
         }
         if (!self) {
-            boolean more = true;
-            while (more) {
-                more = send(peer, false);
-            }
+            sendRest(peer);
         }
         return moved;
     }
@@ -203,7 +239,8 @@ final class Replication {
         // peer gets no entries for the rest of the term.
         peer.recentActive = true;
         peer.paused = false;
-        if (peer.match < replica.log.lastIndex() || peer.state == Progress.State.PROBE) {
+        long owed = peer.awaitsBatch() ? peer.next - 1 : replica.log.lastIndex();
+        if (peer.match < owed || peer.state == Progress.State.PROBE) {
             send(peer, true);
         }
     }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tracker {
 
+    /** With more learners than this, each gets its entries in batches. */
+    static final int FEW_LEARNERS = 32;
+
     private final int maxInflightMessages;
     private final long maxInflightBytes;
     private final Quorum.Acknowledged matches = this::match;
@@ -49,6 +52,7 @@ public final class Tracker {
             Progress known = get(id);
             next[i] = known == null ? newcomer(id, lastIndex) : known;
             next[i].learner = to.isLearner(id);
+            next[i].batched = next[i].learner && to.learners().size() > FEW_LEARNERS;
         }
         peers = next;
         configuration = to;

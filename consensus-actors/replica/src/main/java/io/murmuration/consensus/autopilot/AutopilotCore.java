@@ -12,7 +12,10 @@ import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -155,10 +158,10 @@ public final class AutopilotCore {
     /** A {@link #TICK} has passed. */
     public void tick(long nowNanos) {
         if (!leads) {
-            List<Long> live = node.fleet().instances().stream()
+            Set<Long> live = node.fleet().instances().stream()
                     .filter(each -> each.member().isLive() && each.holds(group.clusterId()))
                     .map(each -> each.advertisement().replicaId())
-                    .toList();
+                    .collect(Collectors.toCollection(TreeSet::new));
             absenceTracker.observe(members.stream().map(ReplicaAddress::replica).toList(), live::contains, nowNanos);
         } else if (restTicks > 0) {
             restTicks--;

@@ -13,6 +13,8 @@ import io.murmuration.membership.member.MembershipView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,10 +75,11 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
                     absent ? Math.max(1, unheard) : 0,
                     tenure(replica, member, absent ? Math.max(1, unheard) : 0, goal, isStore)));
         }
+        Set<String> present = new TreeSet<>();
+        replicaInfos.stream().filter(info -> !info.isAbsent()).forEach(info -> present.add(info.node()));
         long coming = Fleet.of(view).instances().stream()
                 .filter(each -> each.isEligible() && each.isFor(status.clusterId()))
-                .filter(each ->
-                        replicaInfos.stream().noneMatch(info -> info.node().equals(each.name()) && !info.isAbsent()))
+                .filter(each -> !present.contains(each.name()))
                 .count();
         return new GroupView(status.leader(), replicaInfos, (int) coming, goal.voters());
     }
@@ -103,7 +106,7 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
 
     private static boolean hasCaughtUp(ReplicaStatus replica, long commitIndex, boolean voter) {
         boolean near = replica.matchIndex() + CAUGHT_UP_ENTRIES >= commitIndex;
-        return near && (voter || replica.state().equals("replicate"));
+        return replica.state().equals("batched") || (near && (voter || replica.state().equals("replicate")));
     }
 
     /** Returns whether a replica that is present waits to be relieved. */

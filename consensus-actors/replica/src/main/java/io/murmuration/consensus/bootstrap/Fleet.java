@@ -59,11 +59,24 @@ public record Fleet(String self, List<Instance> instances) {
     }
 
     public static Fleet of(MembershipView view) {
-        List<Instance> instances = new ArrayList<>();
+        return new Fleet("", List.of()).next(view);
+    }
+
+    /** Returns the fleet of another view. Only members that differ from these are parsed. */
+    public Fleet next(MembershipView view) {
+        List<Instance> next = new ArrayList<>(instances.size() + 1);
+        int at = 0;
         for (Member member : view.members()) {
-            NodeAdvertisement.of(member).ifPresent(said -> instances.add(new Instance(member, said)));
+            while (at < instances.size() && instances.get(at).name().compareTo(member.name()) < 0) {
+                at++;
+            }
+            if (at < instances.size() && instances.get(at).member().equals(member)) {
+                next.add(instances.get(at++));
+            } else {
+                NodeAdvertisement.of(member).ifPresent(said -> next.add(new Instance(member, said)));
+            }
         }
-        return new Fleet(view.self(), instances);
+        return new Fleet(view.self(), next);
     }
 
     public static String zoneOf(Member member) {

@@ -1,9 +1,10 @@
 package io.murmuration.consensus.client;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -41,14 +42,10 @@ final class LeaderTracker {
 
     /** Sets the endpoints, the nearest first; the state of known ones is kept. */
     void setEndpoints(List<String> endpoints) {
-        List<Endpoint> list = new ArrayList<>(endpoints.size());
-        for (String name : endpoints) {
-            Endpoint endpoint = endpoint(name);
-            if (!list.contains(endpoint)) {
-                list.add(endpoint);
-            }
-        }
-        known = list;
+        known = endpoints.stream()
+                .distinct()
+                .map(name -> all.computeIfAbsent(name, Endpoint::new))
+                .toList();
         next = 0;
         prune();
     }
@@ -81,8 +78,9 @@ final class LeaderTracker {
     }
 
     private void prune() {
+        Set<Endpoint> kept = new LinkedHashSet<>(known);
         all.values()
-                .removeIf(endpoint -> !known.contains(endpoint)
+                .removeIf(endpoint -> !kept.contains(endpoint)
                         && endpoint != leader
                         && endpoint.pending.isEmpty()
                         && endpoint.probe == null);

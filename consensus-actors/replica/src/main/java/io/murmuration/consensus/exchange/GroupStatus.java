@@ -131,8 +131,9 @@ public record GroupStatus(
      * @param matchIndex last entry at which its log matches the leader's; -1 unless the leader
      *     reports it
      * @param active whether the leader has heard from it recently
-     * @param state of replication to it: probe, replicate, snapshot, or failing for a snapshot
-     *     after several that did not arrive. A replica that does not lead reports {@code incoming}
+     * @param state of replication to it: probe, replicate, snapshot, batched for a learner that
+     *     keeps up with batches, or failing for a snapshot after several that did not arrive.
+     *     A replica that does not lead reports {@code incoming}
      *     or {@code outgoing} for a voter in only one half of a joint configuration, and else
      *     nothing
      */

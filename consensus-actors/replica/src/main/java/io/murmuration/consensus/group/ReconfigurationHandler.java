@@ -47,6 +47,9 @@ final class ReconfigurationHandler {
     private long pendingId;
     private AutopilotReport autopilot = AutopilotReport.NONE;
 
+    /** The {@link GroupState#moves} at which no learner was to be promoted; -1 if one may be. */
+    private int settledMoves = -1;
+
     ReconfigurationHandler(ReplicaContext context, CommandHandler commands) {
         this.context = context;
         this.commands = commands;
@@ -253,7 +256,7 @@ final class ReconfigurationHandler {
             return progress != null;
         }
         return progress.isHeard()
-                && progress.match() + CAUGHT_UP_ENTRIES >= context.raft().commitIndex();
+                && (progress.keepsUpWithBatches() || progress.match() + CAUGHT_UP_ENTRIES >= context.raft().commitIndex());
     }
 
     /** Promotes a learner that has caught up and is needed. Called with every tick. */
@@ -263,11 +266,19 @@ final class ReconfigurationHandler {
         if (!context.proposes() || context.isRetired() || pendingIndex != 0 || now.isJoint()) {
             return;
         }
+        boolean lacksVoters = now.voters().size() < context.settings.expectedVoters();
+        if (!lacksVoters && settledMoves == context.state.moves()) {
+            return;
+        }
+        settledMoves = context.state.moves();
         for (int i = 0; i < now.learners().size(); i++) {
             long learner = now.learners().at(i);
+            if (!lacksVoters && !replacesVoter(learner)) {
+                continue;
+            }
+            settledMoves = -1;
             List<Change> changes = promotion(learner);
-            boolean wanted = now.voters().size() < context.settings.expectedVoters() || replacesVoter(changes);
-            if (wanted && streams(learner) && unsafe(changes) == null) {
+            if (streams(learner) && unsafe(changes) == null) {
                 propose(Proposals.NO_CLIENT, 0, changes, NOTHING);
                 return;
             }
@@ -279,9 +290,12 @@ final class ReconfigurationHandler {
         return progress != null && progress.state() == Progress.State.REPLICATE && hasCaughtUp(replica);
     }
 
-    private boolean replacesVoter(List<Change> changes) {
-        for (Change each : changes) {
-            if (each.type() == ChangeType.REMOVE && configuration().isVoter(each.replica())) {
+    private boolean replacesVoter(long learner) {
+        ReplicaAddress own = context.state.address(learner);
+        ReplicaSet voters = configuration().voters();
+        for (int i = 0; own != null && i < voters.size(); i++) {
+            ReplicaAddress voter = context.state.address(voters.at(i));
+            if (voter != null && voter.replica() != context.raft().id() && voter.node().equals(own.node())) {
                 return true;
             }
         }

@@ -188,12 +188,20 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         if (mode instanceof ReadMode.AtLeast && context.lag.lags()) {
             context.refuse(origin, query.id(), Refusal.LAGS);
         } else if (mode instanceof ReadMode.AtLeast atLeast) {
-            localReads.takeAtLeast(origin, query, atLeast, arrivedNanos);
+            takeAtLeast(origin, query, atLeast, arrivedNanos);
         } else if (mode instanceof ReadMode.Stale stale) {
             takeStale(origin, query, stale, queryExecutor.isFree());
         } else {
             reads.take(origin, query, mode instanceof ReadMode.Lease);
         }
+    }
+
+    /** A learner that gets batches asks for the next one, since a client waits. */
+    private void takeAtLeast(long origin, Request.Query query, ReadMode.AtLeast mode, long arrivedNanos) {
+        if (context.state.machine().version() < mode.revision() && context.raft().getsBatches()) {
+            reads.probe();
+        }
+        localReads.takeAtLeast(origin, query, mode, arrivedNanos);
     }
 
     private void takeStale(long origin, Request.Query query, ReadMode.Stale mode, boolean itsTurn) {

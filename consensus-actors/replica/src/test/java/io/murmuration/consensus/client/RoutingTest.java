@@ -16,6 +16,7 @@ import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.wire.Handshake;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,16 @@ class RoutingTest {
         early.core.endpoints(List.of("a"), early.now);
 
         assertThat(early.sent).extracting(one -> one.request().id()).containsExactlyInAnyOrder(atLeader, anywhere);
+    }
+
+    @Test
+    void aLostConnectionIsNoticedAmongHundredsOfEndpoints() {
+        ClientRig large = new ClientRig(IntStream.range(0, 250).mapToObj(i -> "n" + i).toArray(String[]::new));
+        large.core.query(ReadMode.LINEARIZABLE, ClientRig.BODY, large.in(9_000), large.now);
+
+        large.core.lost("n0", true, "refused", large.now);
+
+        assertThat(large.sent).extracting(ClientRig.Sent::endpoint).containsExactly("n0", "n1");
     }
 
     @Test

@@ -16,6 +16,27 @@ import org.junit.jupiter.api.Test;
 class GroupMembershipTest {
 
     @Test
+    void aLearnerThatKeepsUpWithBatchesIsPromotedUnderLoad() {
+        Cluster cluster = new Cluster(3);
+        Node leader = cluster.leader();
+        for (long id = 4; id <= 40; id++) {
+            cluster.newcomer(id);
+            add(cluster, leader, Node.address(id));
+        }
+        cluster.ticks(60);
+        for (int i = 0; i < 300; i++) {
+            cluster.add(leader, 1);
+        }
+
+        ReplicaStatus seen = leader.replica.status().replicas().get(39);
+        assertThat(seen.state()).isEqualTo("batched");
+        assertThat(seen.matchIndex()).isLessThan(leader.replica.raft().commitIndex() - 256);
+        assertThat(cluster.ask(leader, new Request.PromoteReplica(cluster.nextId(), 40)))
+                .isInstanceOf(Response.Done.class);
+        assertThat(cluster.node(40).machine.sum()).isEqualTo(300);
+    }
+
+    @Test
     void aNewcomerLearnsAndIsPromotedWhereAVoterIsMissing() {
         Cluster cluster = new Cluster(2, 3, Cluster.limits(5, 4));
         Node leader = cluster.leader();

@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.autopilot.AutopilotCore;
 import io.murmuration.consensus.autopilot.Goal;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
@@ -70,6 +71,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
     private final boolean isStore;
     private final Membership membership;
     private final AutopilotCore core;
+    private Fleet fleet = new Fleet("", List.of());
 
     private AutopilotActor(ActorContext<Command> context, TimerScheduler<Command> timers, Parts parts) {
         super(context);
@@ -107,6 +109,12 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
     @Override
     public MembershipView view() {
         return membership.view();
+    }
+
+    @Override
+    public Fleet fleet() {
+        fleet = fleet.next(view());
+        return fleet;
     }
 
     @Override

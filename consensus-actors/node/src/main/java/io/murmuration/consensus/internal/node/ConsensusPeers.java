@@ -29,12 +29,12 @@ final class ConsensusPeers {
     private ConsensusPeers() {}
 
     /** Returns the live members whose advertisement this release understands. */
-    static List<DiscoveredNode> of(MembershipView view) {
+    static List<DiscoveredNode> of(Fleet fleet) {
         List<DiscoveredNode> discoveredNodes = new ArrayList<>();
-        for (Member member : view.live()) {
-            NodeAdvertisement.of(member)
-                    .ifPresent(nodeAdvertisement ->
-                            discoveredNodes.add(new DiscoveredNode(member.name(), nodeAdvertisement)));
+        for (Fleet.Instance each : fleet.instances()) {
+            if (each.member().isLive()) {
+                discoveredNodes.add(new DiscoveredNode(each.name(), each.advertisement()));
+            }
         }
         return discoveredNodes;
     }
@@ -86,17 +86,13 @@ final class ConsensusPeers {
      * restarted with a new name and address appears twice until its old process is declared dead.
      * The newest counts.
      */
-    static Map<Long, String> replicas(MembershipView view, long clusterId) {
+    static Map<Long, String> replicas(Fleet fleet, long clusterId) {
         Map<Long, String> endpoints = new TreeMap<>();
-        List<Member> oldestFirst = new ArrayList<>(view.live());
-        oldestFirst.sort(Comparator.comparingLong(member -> member.id().uid()));
-        for (Member member : oldestFirst) {
-            NodeAdvertisement.of(member)
-                    .filter(nodeAdvertisement ->
-                            nodeAdvertisement.clusterId() == clusterId && nodeAdvertisement.replicaId() != 0)
-                    .ifPresent(nodeAdvertisement ->
-                            endpoints.put(nodeAdvertisement.replicaId(), nodeAdvertisement.endpoint()));
-        }
+        fleet.instances().stream()
+                .filter(each -> each.member().isLive() && each.holds(clusterId))
+                .sorted(Comparator.comparingLong(each -> each.member().id().uid()))
+                .map(Fleet.Instance::advertisement)
+                .forEach(said -> endpoints.put(said.replicaId(), said.endpoint()));
         return Collections.unmodifiableMap(endpoints);
     }
 

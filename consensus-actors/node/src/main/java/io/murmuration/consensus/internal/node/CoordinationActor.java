@@ -16,6 +16,7 @@ import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
@@ -127,6 +128,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    /** With up to so many members, each event gets a look of its own. */
+    private static final int FEW_MEMBERS = 32;
+
     public static Behavior<Command> create(
             CoordinationSettings settings, ActorRef<ClientActor.Command> client, Premises environment) {
         return Behaviors.setup(context ->
@@ -148,6 +152,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private final ObservedMembers observed;
 
     private boolean started;
+    private boolean isRefreshDue;
+    private Fleet fleet = new Fleet("", List.of());
     private @Nullable NodeId self;
     private @Nullable MembershipView view;
     private @Nullable NodeDirectory directory;
@@ -291,8 +297,25 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
                 Coordination.get(getContext().getSystem()).stop();
             }
         }
-        refresh();
+        refreshInTime();
         return this;
+    }
+
+    /**
+     * A look takes time for each member. So the events of a millisecond for each member share one,
+     * and the looks take the same share of this thread in a cluster of any size.
+     */
+    private void refreshInTime() {
+        int members = view == null ? 0 : view.byName().size();
+        if (members <= FEW_MEMBERS) {
+            refresh();
+        } else if (!isRefreshDue) {
+            isRefreshDue = true;
+            after(Duration.ofMillis(members), () -> {
+                isRefreshDue = false;
+                refresh();
+            });
+        }
     }
 
     private void refresh() {
@@ -320,6 +343,11 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         return Objects.requireNonNull(view);
     }
 
+    Fleet fleet() {
+        fleet = fleet.next(view());
+        return fleet;
+    }
+
     /** Passes the members on, and returns those that count; null before the first view. */
     @Nullable
     List<DiscoveredNode> discover() {
@@ -329,7 +357,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         }
         seen.member(seen.self()).ifPresent(member -> runAs(member.id()));
         observed.update(seen);
-        return recovery.seen(seen, ConsensusPeers.of(seen));
+        return recovery.seen(seen, ConsensusPeers.of(fleet()));
     }
 
     private Behavior<Command> onObserves(Observes observes) {

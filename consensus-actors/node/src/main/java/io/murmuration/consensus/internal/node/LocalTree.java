@@ -192,6 +192,11 @@ public final class LocalTree implements Extension {
         return Objects.requireNonNull(replica).status();
     }
 
+    /** Returns how many messages of Raft the replica has sent and received. */
+    public long messages() {
+        return Objects.requireNonNull(replica).raft().counters().messages();
+    }
+
     /** Returns the size of all keys of the store. */
     public long storedBytes() {
         return Objects.requireNonNull(store).storedBytes();

@@ -117,7 +117,7 @@ final class VoterNode implements NodeProcess {
 
     @Override
     public Fleet fleet() {
-        return Fleet.of(node.view());
+        return node.fleet();
     }
 
     @Override
@@ -145,7 +145,7 @@ final class VoterNode implements NodeProcess {
         MembershipView seen = node.view();
         if (hosts != null && cluster != 0) {
             hosts.located(
-                    ConsensusPeers.replicas(seen, cluster),
+                    ConsensusPeers.replicas(node.fleet(), cluster),
                     ConsensusPeers.rivals(seen, discovered, cluster, hosts.replicaId()),
                     ConsensusPeers.members(seen));
             hosts.tellStore(new RaftActor.Replaced(ConsensusPeers.replaced(discovered)));

@@ -41,7 +41,27 @@ final class MemberWatch implements MembershipListener {
 
     @Override
     public synchronized void onEvent(MembershipEvent event) {
-        look(view.apply(event));
+        MembershipView next = view.apply(event);
+        // Only this node and members that are not alive matter, and most events are about others.
+        if (event instanceof MembershipEvent.MemberChanged change
+                && !change.member().name().equals(next.self())
+                && isUnsuspected(change.member())
+                && view.member(change.member().name())
+                        .map(before -> isUnsuspected(before) && hasSameAddress(before, change.member()))
+                        .orElse(true)) {
+            view = next;
+        } else {
+            look(next);
+        }
+    }
+
+    private boolean isUnsuspected(Member member) {
+        return member.state() == MemberState.ALIVE
+                && member.endpoint(Attributes.AKKA).filter(known.suspected()::contains).isEmpty();
+    }
+
+    private static boolean hasSameAddress(Member before, Member now) {
+        return before.endpoint(Attributes.AKKA).equals(now.endpoint(Attributes.AKKA));
     }
 
     private void look(MembershipView now) {
