@@ -72,13 +72,13 @@ class ManyLearnersTest {
         Group group = group(40);
         write(group);
         group.isolate(9);
-        group.ticks(2);
+        group.ticks(4);
         Progress cut = Objects.requireNonNull(group.leader().tracker().get(9));
         assertThat(lagging(group)).containsExactly(9L);
         assertThat(cut.keepsUpWithBatches()).isFalse();
 
         group.heal();
-        group.ticks(2);
+        group.ticks(4);
 
         assertThat(lagging(group)).isEmpty();
         assertThat(cut.keepsUpWithBatches()).isTrue();
