@@ -33,6 +33,7 @@ final class MembersCommand implements Callable<Integer> {
 
     private static final int FEW = 10;
     private static final int VOTERS = 3;
+    private static final int TOGETHER = 10;
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private record Load(String name, int inFlight, int pauseMillis) {}
@@ -200,15 +201,13 @@ final class MembersCommand implements Callable<Integer> {
         int nodes;
 
         Jvm(Children children, Path folder, String heap) throws IOException {
-            String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-            String classes = System.getProperty("java.class.path");
             process = children.start(
-                    List.of(java, "-Xmx" + heap, "-cp", classes, ManyMembers.class.getName()), folder, true);
+                    Home.told().loggingJvm(List.of("-Xmx" + heap), ManyMembers.class.getName()), folder, true);
         }
 
         void start(int from, int to) throws Exception {
-            for (int node = from; node < to; node++) {
-                nodes += (int) ask("start " + node)[0];
+            for (int node = from; node < to; node += TOGETHER) {
+                nodes += (int) ask("start " + node + " " + Math.min(to, node + TOGETHER))[0];
             }
             await(() -> ask("serving")[0] == nodes, "nodes " + from + " to " + (to - 1) + " serve");
         }

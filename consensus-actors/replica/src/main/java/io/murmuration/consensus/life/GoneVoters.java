@@ -88,9 +88,11 @@ public final class GoneVoters {
         view = now;
         published.clear();
         for (ReplicaAddress voter : voters) {
-            Member member = now.members().stream()
-                    .filter(each -> publishes(each, voter))
-                    .max(Comparator.comparing(Member::isLive))
+            Member member = now.member(voter.node())
+                    .filter(named -> named.isLive() && publishes(named, voter))
+                    .or(() -> now.members().stream()
+                            .filter(each -> publishes(each, voter))
+                            .max(Comparator.comparing(Member::isLive)))
                     .or(() -> now.member(voter.node()))
                     .orElse(null);
             if (member != null) {

@@ -23,13 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * A process with members that have the default settings, each with its own actor system, sockets
  * and folder. Nodes 0 to 2 found the cluster. It answers each command with numbers:
  *
  * <pre>
- * start NODE               starts a node
+ * start FROM TO            starts these nodes at once, without the last number
  * serving                  how many of the nodes have a replica that serves
  * seeing COUNT             how many of them see exactly so many live members
  * singleton                makes those a candidate that are none yet
@@ -58,7 +59,7 @@ public final class ManyMembers {
     private String answer(List<String> words) throws InterruptedException, ExecutionException {
         int[] numbers = words.stream().skip(1).mapToInt(Integer::parseInt).toArray();
         return switch (words.get(0)) {
-            case "start" -> start(numbers[0]);
+            case "start" -> start(numbers[0], numbers[1]);
             case "serving" -> count(node -> onReplica(node, LocalTree::whyNotReady).isEmpty());
             case "seeing" -> count(node -> node.membership().view().live().size() == numbers[0]);
             case "singleton" -> singleton();
@@ -70,13 +71,20 @@ public final class ManyMembers {
         };
     }
 
-    private String start(int node) {
-        nodes.add(Murmuration.start(Map.of(
+    private String start(int from, int to) {
+        List<CompletableFuture<Murmuration>> starting = IntStream.range(from, to)
+                .mapToObj(node -> CompletableFuture.supplyAsync(() -> start(node), work -> new Thread(work).start()))
+                .toList();
+        starting.forEach(each -> nodes.add(each.join()));
+        return Integer.toString(to - from);
+    }
+
+    private static Murmuration start(int node) {
+        return Murmuration.start(Map.of(
                 "murmuration.membership.name", MemberHost.name(node),
                 "murmuration.membership.bind.port", MemberHost.port(node),
                 "murmuration.membership.seeds", List.of(MemberHost.address(0)),
-                "murmuration.consensus.data-dir", MemberHost.name(node))));
-        return "1";
+                "murmuration.consensus.data-dir", MemberHost.name(node)));
     }
 
     private String count(Predicate<Murmuration> counts) {

@@ -89,6 +89,16 @@ public record Home(Path benchmarks) {
         return ownJvm(options, app().resolve("lib") + File.separator + "*", main);
     }
 
+    /** The same with the launcher's libraries, so that it logs its warnings. */
+    public List<String> loggingJvm(List<String> options, String main) {
+        List<String> all = new ArrayList<>(options);
+        all.add("-Dlogback.configurationFile=" + benchmarks.resolve("peers/logback.xml"));
+        String libraries = Stream.of(app().resolve("lib"), program().resolveSibling("lib"))
+                .map(folder -> folder + File.separator + "*")
+                .collect(Collectors.joining(File.pathSeparator));
+        return ownJvm(all, libraries, main);
+    }
+
     /** The same with only the libraries that a service gets with murmuration-consensus-actors. */
     public List<String> serviceJvm(List<String> options, String main) throws IOException {
         return serviceJvm(libraries(), options, main);

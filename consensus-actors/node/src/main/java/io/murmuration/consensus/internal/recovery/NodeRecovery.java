@@ -31,6 +31,7 @@ import io.murmuration.membership.member.MembershipView;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,7 @@ public final class NodeRecovery {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
+    private static final int FEW_REPLICAS = 16;
     private static final long STORE = GroupId.of(Coordination.STORE);
 
     private final ActorSystem<?> system;
@@ -198,7 +200,7 @@ public final class NodeRecovery {
         if (watch != null) {
             watch.voters().seen(now);
             if (isolationChanged
-                    || !before.replicasOf(cluster).equals(after.replicasOf(cluster))
+                    || mayConcernMajority(before.replicasOf(cluster), after.replicasOf(cluster))
                     || before.successorOf(cluster) != after.successorOf(cluster)) {
                 watch.changed();
             }
@@ -209,6 +211,11 @@ public final class NodeRecovery {
         return discovered.stream()
                 .filter(each -> mayJoin(Peers.clusterOf(each), clusters))
                 .toList();
+    }
+
+    /** Among many replicas, one more changes nothing, and each node would ask for all of them. */
+    private static boolean mayConcernMajority(List<String> before, List<String> after) {
+        return before.size() <= FEW_REPLICAS ? !before.equals(after) : !new HashSet<>(after).containsAll(before);
     }
 
     private boolean mayJoin(long other, List<Long> clusters) {
