@@ -201,15 +201,16 @@ final class MembersCommand implements Callable<Integer> {
         int nodes;
 
         Jvm(Children children, Path folder, String heap) throws IOException {
-            process = children.start(
-                    Home.told().loggingJvm(List.of("-Xmx" + heap), ManyMembers.class.getName()), folder, true);
+            // Beside thousands of threads, the second compiler never gets through its work.
+            List<String> options = List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC");
+            process = children.start(Home.told().loggingJvm(options, ManyMembers.class.getName()), folder, true);
         }
 
         void start(int from, int to) throws Exception {
             for (int node = from; node < to; node += TOGETHER) {
                 nodes += (int) ask("start " + node + " " + Math.min(to, node + TOGETHER))[0];
+                await(() -> ask("serving")[0] == nodes, "the nodes from " + node + " on serve");
             }
-            await(() -> ask("serving")[0] == nodes, "nodes " + from + " to " + (to - 1) + " serve");
         }
 
         long[] ask(String command) throws IOException {
