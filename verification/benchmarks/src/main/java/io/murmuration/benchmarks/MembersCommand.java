@@ -63,29 +63,40 @@ final class MembersCommand implements Callable<Integer> {
         if (members < 2 * FEW || members > 1_000 || window < 1) {
             throw new ParameterException(spec.commandLine(), "--members must be 20 to 1000, --window 1 or more");
         }
+        List<Spent> few = measureFew();
         Path work = Home.told().freshWork("members");
         try (Children children = new Children()) {
             Jvm voters = new Jvm(children, work.resolve("voters"), "1g");
             Jvm most = new Jvm(children, work.resolve("most"), "6g");
             Jvm tenth = new Jvm(children, work.resolve("tenth"), "1g");
             voters.start(0, VOTERS);
-            most.start(VOTERS, FEW);
-            most.ask("write 64 0 " + 2_000 * window);
-            List<Spent> few = measure(voters, most, FEW);
             long term = voters.ask("leader")[3];
             int staying = members - members / 10;
             long begun = System.nanoTime();
-            most.start(FEW, staying);
+            most.start(VOTERS, staying);
             tenth.start(staying, members);
             await(() -> allSee(members, voters, most, tenth), "all see all members");
             note("start all, until each serves and sees all", "s", secondsSince(begun), null);
             most.ask("write 64 0 " + 1_000 * window);
             compare(few, measure(voters, most, members));
             electAndKill(children, voters, most, tenth);
-            note("elections of the store since ten members", "terms", voters.ask("leader")[3] - term, Bound.atMost(0));
+            note("elections of the store", "terms", voters.ask("leader")[3] - term, Bound.atMost(0));
         }
         note("failed writes", "writes", failedWrites, Bound.atMost(0));
         return printing.print("members", figures);
+    }
+
+    /** Ten members are a cluster of their own, so that those of the large one have nothing to load. */
+    private List<Spent> measureFew() throws Exception {
+        Path work = Home.told().freshWork("members");
+        try (Children children = new Children()) {
+            Jvm voters = new Jvm(children, work.resolve("voters"), "1g");
+            Jvm others = new Jvm(children, work.resolve("most"), "1g");
+            voters.start(0, VOTERS);
+            others.start(VOTERS, FEW);
+            others.ask("write 64 0 " + 1_000 * window);
+            return measure(voters, others, FEW);
+        }
     }
 
     /** Returns what the leader spends without writes, and then under each load. */
