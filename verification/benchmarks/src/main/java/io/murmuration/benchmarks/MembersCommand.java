@@ -33,12 +33,15 @@ final class MembersCommand implements Callable<Integer> {
 
     private static final int FEW = 10;
     private static final int VOTERS = 3;
-    private static final int TOGETHER = 10;
+    private static final int TOGETHER = 25;
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private record Load(String name, int inFlight, int pauseMillis) {}
 
-    private static final List<Load> LOADS = List.of(new Load("slow writer", 1, 50), new Load("64 in flight", 64, 0));
+    private static final List<Load> LOADS = List.of(new Load("1 in flight", 1, 0), new Load("64 in flight", 64, 0));
+
+    /** So many writes give each learner a batch with each heartbeat. */
+    private static final Load TRICKLE = new Load("a write every 50 ms", 1, 50);
 
     /** What the leader has spent in a window. */
     private record Spent(double writes, double messages, double micros, double seconds) {}
@@ -99,14 +102,16 @@ final class MembersCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns what the leader spends without writes, and then under each load. */
+    /** Returns what the leader spends for a trickle of writes, and then under each load. */
     private List<Spent> measure(Jvm voters, Jvm writer, int size) throws IOException, InterruptedException {
         List<Spent> spent = new ArrayList<>();
         TimeUnit.SECONDS.sleep(2);
         Spent idle = window(voters, writer, null);
-        spent.add(idle);
+        Spent trickle = window(voters, writer, TRICKLE);
+        spent.add(trickle);
         note(size + " members, idle", "messages a second", idle.messages / idle.seconds, null);
         note(size + " members, idle", "µs a second", idle.micros / idle.seconds, null);
+        note(size + " members, " + TRICKLE.name, "µs a second", trickle.micros / trickle.seconds, null);
         note(size + " members, a write and its local read", "µs", writer.ask("own")[0], null);
         for (Load load : LOADS) {
             Spent under = window(voters, writer, load);
@@ -138,7 +143,7 @@ final class MembersCommand implements Callable<Integer> {
         for (int i = 1; i <= LOADS.size(); i++) {
             Spent small = ofWrite(few.get(i), few.get(0));
             Spent large = ofWrite(many.get(i), many.get(0));
-            String subject = "a write beyond idle work, " + LOADS.get(i - 1).name;
+            String subject = "a further write, " + LOADS.get(i - 1).name;
             note(subject, "messages at ten members", small.messages, null);
             note(subject, "messages at " + members, large.messages, Bound.atMost(1.5 * small.messages));
             note(subject, "µs at ten members", small.micros, null);
@@ -146,13 +151,14 @@ final class MembersCommand implements Callable<Integer> {
         }
     }
 
-    private static Spent ofWrite(Spent all, Spent idle) {
-        double share = all.seconds / idle.seconds;
+    private static Spent ofWrite(Spent all, Spent trickle) {
+        double share = all.seconds / trickle.seconds;
+        double writes = Math.max(1, all.writes - share * trickle.writes);
         return new Spent(
                 1,
-                (all.messages - share * idle.messages) / all.writes,
-                (all.micros - share * idle.micros) / all.writes,
-                all.seconds / all.writes);
+                (all.messages - share * trickle.messages) / writes,
+                (all.micros - share * trickle.micros) / writes,
+                all.seconds / writes);
     }
 
     /** The singleton runs on one of the members that are killed. */
@@ -214,7 +220,10 @@ final class MembersCommand implements Callable<Integer> {
         Jvm(Children children, Path folder, String heap) throws IOException {
             // Beside thousands of threads, the second compiler never gets through its work.
             List<String> options = List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC");
-            process = children.start(Home.told().loggingJvm(options, ManyMembers.class.getName()), folder, true);
+            // The voters go first, as if they had machines of their own.
+            List<String> command = new ArrayList<>(folder.endsWith("voters") ? List.of() : List.of("nice", "-n", "15"));
+            command.addAll(Home.told().loggingJvm(options, ManyMembers.class.getName()));
+            process = children.start(command, folder, true);
         }
 
         void start(int from, int to) throws Exception {

@@ -17,6 +17,7 @@ import java.util.List;
 final class Replication {
 
     private final Replica replica;
+    private long heartbeats;
 
     Replication(Replica replica) {
         this.replica = replica;
@@ -42,14 +43,22 @@ final class Replication {
         }
     }
 
-    /** Sends each of many learners its batch, or else a heartbeat. */
+    /**
+     * Sends each of many learners its batch, or else a heartbeat. One that lacks nothing gets only
+     * as many of those as it needs to hear this leader within each election timeout.
+     */
     void sendBatches() {
+        RaftSettings.Elections elections = replica.settings.elections();
+        int every = Math.max(1, (elections.electionTicks() - 1) / elections.heartbeatTicks());
+        heartbeats++;
         for (int i = 0; i < replica.tracker.size(); i++) {
             Progress peer = replica.tracker.at(i);
             if (peer.batched && peer.id != replica.id()) {
                 peer.heartbeat(replica.log.lastIndex());
+                boolean streams = peer.state == Progress.State.REPLICATE;
+                boolean hasAll = peer.match == replica.log.lastIndex() && !peer.canBumpCommit(replica.log.committed());
                 // A probe is sent again after the reply to a heartbeat, and so is a lost batch.
-                if (peer.state != Progress.State.REPLICATE || !sendBatch(peer, false)) {
+                if (!streams || (hasAll ? (heartbeats + i) % every == 0 : !sendBatch(peer, false))) {
                     sendHeartbeat(peer, 0, 0);
                 }
             }
@@ -60,6 +69,7 @@ final class Replication {
     void onReadIndex(long asker) {
         Progress peer = replica.tracker.get(asker);
         if (peer != null && peer.awaitsBatch()) {
+            peer.recentActive = true;
             sendBatch(peer, peer.canBumpCommit(replica.log.committed()));
         }
     }

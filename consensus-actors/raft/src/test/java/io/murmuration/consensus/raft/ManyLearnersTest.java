@@ -43,10 +43,21 @@ class ManyLearnersTest {
     }
 
     @Test
-    void writesCostNoMessageForManyLearners() {
-        assertThat(messagesOfTenTicks(250, 3) - messagesOfTenTicks(250, 0))
-                .isEqualTo(messagesOfTenTicks(3, 3) - messagesOfTenTicks(3, 0))
+    void furtherWritesCostNoMessageForManyLearners() {
+        assertThat(messagesOfTenTicks(250, 4) - messagesOfTenTicks(250, 1))
+                .isEqualTo(messagesOfTenTicks(3, 4) - messagesOfTenTicks(3, 1))
                 .isPositive();
+    }
+
+    @Test
+    void idleLearnersGetFewHeartbeatsButAlwaysHearTheLeader() {
+        assertThat(messagesOfTenTicks(250, 0)).isLessThan(messagesOfTenTicks(250, 1) / 2);
+        Group group = group(40);
+        for (int tick = 0; tick < 40; tick++) {
+            group.ticks(1);
+            assertThat(group.get(9).hearsLeader()).isTrue();
+            assertThat(Objects.requireNonNull(group.leader().tracker().get(9)).isHeard()).isTrue();
+        }
     }
 
     @Test

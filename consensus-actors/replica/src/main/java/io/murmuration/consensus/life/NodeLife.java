@@ -88,6 +88,7 @@ public final class NodeLife {
     /** Whether the next tick has to call {@link #refresh}. */
     private boolean isStale;
 
+    private Duration tick = TICK;
     private boolean isTickDue;
 
     /**
@@ -124,7 +125,7 @@ public final class NodeLife {
     private void wantTick() {
         if (!isTickDue && order != Order.STOP) {
             isTickDue = true;
-            process.after(TICK, this::tick);
+            process.after(tick, this::tick);
         }
     }
 
@@ -148,6 +149,9 @@ public final class NodeLife {
         if (discovered == null) {
             return;
         }
+        // A look takes time for each member, so a node of a large cluster looks less often.
+        boolean isMember = stay != null && stay.cluster() != 0;
+        tick = Duration.ofMillis(Math.max(TICK.toMillis(), isMember ? 2L * discovered.size() : 0));
         fleet = isTransient() ? process.fleet() : fleet;
         if (stay == null && order != Order.STOP && (generations == null || !generations.holdsFiles())) {
             beginStay();

@@ -302,7 +302,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     /**
-     * A look takes time for each member. So the events of a millisecond for each member share one,
+     * A look takes time for each member. So the events of two milliseconds for each member share one,
      * and the looks take the same share of this thread in a cluster of any size.
      */
     private void refreshInTime() {
@@ -311,7 +311,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             refresh();
         } else if (!isRefreshDue) {
             isRefreshDue = true;
-            after(Duration.ofMillis(members), () -> {
+            after(Duration.ofMillis(2L * members), () -> {
                 isRefreshDue = false;
                 refresh();
             });

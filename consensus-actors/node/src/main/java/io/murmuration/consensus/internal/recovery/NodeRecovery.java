@@ -90,6 +90,7 @@ public final class NodeRecovery {
     private final Replicas replicas;
 
     private Participation participation = new Participation();
+    private List<String> voters = List.of();
     private @Nullable MajorityWatch watch;
     private @Nullable RecoveryRun run;
     private @Nullable MembershipView view;
@@ -136,10 +137,13 @@ public final class NodeRecovery {
     public void published(CoordinationEvent event) {
         if (event instanceof CoordinationEvent.Joined joined && joined.clusterId() != cluster && !closed && !busy) {
             enter(joined.clusterId());
+        } else if (watch != null && event instanceof CoordinationEvent.MembersChanged members) {
+            if (members.learners().size() <= FEW_REPLICAS || !members.voters().equals(voters)) {
+                watch.changed();
+            }
+            voters = members.voters();
         } else if (watch != null
-                && (event instanceof CoordinationEvent.QuorumLost
-                        || event instanceof CoordinationEvent.QuorumRegained
-                        || event instanceof CoordinationEvent.MembersChanged)) {
+                && (event instanceof CoordinationEvent.QuorumLost || event instanceof CoordinationEvent.QuorumRegained)) {
             watch.changed();
         }
     }
