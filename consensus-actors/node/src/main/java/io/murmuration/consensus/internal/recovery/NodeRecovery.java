@@ -90,7 +90,9 @@ public final class NodeRecovery {
     private final Replicas replicas;
 
     private Participation participation = new Participation();
-    private List<String> voters = List.of();
+    /** How many replicas the store had at its last change. Among many, a new one is a learner. */
+    private int configured;
+
     private @Nullable MajorityWatch watch;
     private @Nullable RecoveryRun run;
     private @Nullable MembershipView view;
@@ -138,10 +140,10 @@ public final class NodeRecovery {
         if (event instanceof CoordinationEvent.Joined joined && joined.clusterId() != cluster && !closed && !busy) {
             enter(joined.clusterId());
         } else if (watch != null && event instanceof CoordinationEvent.MembersChanged members) {
-            if (members.learners().size() <= FEW_REPLICAS || !members.voters().equals(voters)) {
+            if (members.replicas().size() <= Math.max(FEW_REPLICAS, configured)) {
                 watch.changed();
             }
-            voters = members.voters();
+            configured = members.replicas().size();
         } else if (watch != null
                 && (event instanceof CoordinationEvent.QuorumLost || event instanceof CoordinationEvent.QuorumRegained)) {
             watch.changed();
