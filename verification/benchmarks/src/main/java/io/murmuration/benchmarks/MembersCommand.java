@@ -33,7 +33,7 @@ final class MembersCommand implements Callable<Integer> {
 
     private static final int FEW = 10;
     private static final int VOTERS = 3;
-    private static final int TOGETHER = 25;
+    private static final int TOGETHER = 16;
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private record Load(String name, int inFlight, int pauseMillis) {}
@@ -70,14 +70,14 @@ final class MembersCommand implements Callable<Integer> {
         Path work = Home.told().freshWork("members");
         try (Children children = new Children()) {
             Jvm voters = new Jvm(children, work.resolve("voters"), "1g");
-            Jvm most = new Jvm(children, work.resolve("most"), "6g");
-            Jvm tenth = new Jvm(children, work.resolve("tenth"), "1g");
+            Jvm most = new Jvm(children, work.resolve("most"), "12g");
+            Jvm tenth = new Jvm(children, work.resolve("tenth"), "2g");
             voters.start(0, VOTERS);
             long term = voters.ask("leader")[3];
             int staying = members - members / 10;
             long begun = System.nanoTime();
-            most.start(VOTERS, staying);
             tenth.start(staying, members);
+            most.start(VOTERS, staying);
             await(() -> allSee(members, voters, most, tenth), "all see all members");
             note("start all, until each serves and sees all", "s", secondsSince(begun), null);
             most.ask("write 64 0 " + 1_000 * window);
@@ -219,7 +219,7 @@ final class MembersCommand implements Callable<Integer> {
 
         Jvm(Children children, Path folder, String heap) throws IOException {
             // Beside thousands of threads, the second compiler never gets through its work.
-            List<String> options = List.of("-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC");
+            List<String> options = List.of("-Xms" + heap, "-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC");
             // The voters go first, as if they had machines of their own.
             List<String> command = new ArrayList<>(folder.endsWith("voters") ? List.of() : List.of("nice", "-n", "15"));
             command.addAll(Home.told().loggingJvm(options, ManyMembers.class.getName()));
@@ -230,6 +230,7 @@ final class MembersCommand implements Callable<Integer> {
             for (int node = from; node < to; node += TOGETHER) {
                 nodes += (int) ask("start " + node + " " + Math.min(to, node + TOGETHER))[0];
                 await(() -> ask("serving")[0] == nodes, "the nodes from " + node + " on serve");
+                TimeUnit.MILLISECONDS.sleep(nodes * 20L); // the others have not heard of them yet
             }
         }
 
