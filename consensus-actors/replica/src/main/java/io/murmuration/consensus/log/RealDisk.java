@@ -32,6 +32,12 @@ public final class RealDisk implements Disk {
     static final int SYNC_BYTES = 1 << 20;
 
     /**
+     * Linux caches a file in pieces as large as the writes that have filled it, and each synced
+     * write handles a whole piece.
+     */
+    private static final int FILL_BYTES = 32 << 10;
+
+    /**
      * Names that file systems and the macOS Finder create by themselves, and those that a crashed
      * JVM leaves in its working directory: it must be able to start again.
      */
@@ -81,7 +87,7 @@ public final class RealDisk implements Disk {
         Files.deleteIfExists(path);
         RealFile file = new RealFile(path, new RandomAccessFile(path.toFile(), "rw"));
         try {
-            byte[] zeros = new byte[(int) Math.min(sizeBytes, SYNC_BYTES)];
+            byte[] zeros = new byte[(int) Math.min(sizeBytes, FILL_BYTES)];
             for (long at = 0; at < sizeBytes; at += zeros.length) {
                 file.write(at, zeros, 0, (int) Math.min(sizeBytes - at, zeros.length));
             }

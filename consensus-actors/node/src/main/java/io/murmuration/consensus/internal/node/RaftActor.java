@@ -245,6 +245,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     private long lastSender;
 
     private long lastSenderConnection;
+
+    /** Who has sent entries last, and on which connection; 0 once that is closed. */
+    private long appender;
+
+    private long appendConnection;
     private long lookedNanos;
     private boolean logWaits;
     /** Whether the log knows its disk: until then, a write on this thread might take seconds. */
@@ -387,6 +392,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             } else if (packet instanceof Packet.ToReplica to) {
                 lastSender = to.message().from();
                 lastSenderConnection = arrived.connection();
+                if (to.message() instanceof RaftMessage.AppendEntries) {
+                    appender = lastSender;
+                    appendConnection = lastSenderConnection;
+                }
                 receive(to.message(), now);
             } else {
                 identity.take(packet, now);
@@ -470,6 +479,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     }
 
     private Behavior<Command> onClosed(Closed closed) {
+        appendConnection = appendConnection == closed.connection() ? 0 : appendConnection;
         replica.closed(closed.connection());
         return wantTurn();
     }
@@ -659,7 +669,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     @Override
     public void send(RaftMessage message) {
         String endpoint = endpointOf(message.to());
-        if (endpoint != null) {
+        if (message instanceof RaftMessage.AppendReply && message.to() == appender && appendConnection != 0) {
+            // TCP then acknowledges the entries with this packet, and not with one of its own.
+            parts.transport().answer(appendConnection, new Packet.ToReplica(group, message));
+        } else if (endpoint != null) {
             parts.transport().send(endpoint, new Packet.ToReplica(group, message));
         } else if (message.to() == lastSender) {
             parts.transport().answer(lastSenderConnection, new Packet.ToReplica(group, message));
