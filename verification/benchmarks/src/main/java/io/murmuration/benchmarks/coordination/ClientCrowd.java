@@ -30,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -57,6 +58,10 @@ public final class ClientCrowd {
     private final int count;
     private final List<String> addresses;
     private final SocketSettings settings;
+
+    /** When each client needs a tick. As in a service, one that has nothing to do gets none. */
+    private final long[] tickNanos;
+
     private int round = 1;
     private boolean writing = true;
     private int leader;
@@ -66,6 +71,7 @@ public final class ClientCrowd {
         this.name = name;
         this.count = count;
         this.addresses = addresses;
+        tickNanos = new long[count];
     }
 
     /** Takes a name, the number of clients, a key file or nothing, and the addresses. */
@@ -87,7 +93,10 @@ public final class ClientCrowd {
     private String answer(String command) {
         return switch (command) {
             case "write" -> {
-                int wanted = ask(() -> ++round);
+                int wanted = ask(() -> {
+                    Arrays.fill(tickNanos, System.nanoTime());
+                    return ++round;
+                });
                 yield Long.toString(lacking(client -> client.writtenRound >= wanted));
             }
             case "leader" -> Integer.toString(ask(() -> leader));
@@ -120,13 +129,20 @@ public final class ClientCrowd {
     private void tick() {
         loop.schedule(TICK_NANOS, this::tick);
         for (int i = 0; i < ADDED_PER_TICK && clients.size() < count; i++) {
-            clients.add(new Client(name + "-" + clients.size()));
+            tickNanos[clients.size()] = System.nanoTime();
+            clients.add(new Client(clients.size()));
         }
-        clients.forEach(client -> client.tick(System.nanoTime()));
+        long now = System.nanoTime();
+        for (int i = 0; i < clients.size(); i++) {
+            if (now - tickNanos[i] >= 0) {
+                tickNanos[i] = now + clients.get(i).tick(System.nanoTime());
+            }
+        }
     }
 
     private final class Client implements ClientEffects, Transport.Receiver {
 
+        private final int number;
         private final Bytes key;
         private final Transport transport;
         private final ClientCore core;
@@ -144,9 +160,10 @@ public final class ClientCrowd {
         private int writtenRound;
         private long dueNanos;
 
-        Client(String name) {
+        Client(int number) {
+            this.number = number;
             long now = System.nanoTime();
-            key = Bytes.of("instance/" + name);
+            key = Bytes.of("instance/" + name + "-" + number);
             transport = SocketTransport.dialling(settings, this);
             core = new ClientCore(
                     ClientSettings.DEFAULT, this, ThreadLocalRandom.current().nextLong(), now);
@@ -155,7 +172,8 @@ public final class ClientCrowd {
             watch = core.watch(WatchSpec.of(KeyRange.single(key)), now);
         }
 
-        void tick(long now) {
+        /** Returns how long it needs no tick. */
+        long tick(long now) {
             if (delivered > 0) {
                 core.watchTaken(watch, delivered, now);
                 delivered = 0;
@@ -166,6 +184,7 @@ public final class ClientCrowd {
                 dueNanos = now + WRITE_NANOS / 2 + ThreadLocalRandom.current().nextLong(WRITE_NANOS);
                 write = core.command(session, StoreCodec.encode(Txn.of(Op.put(key, key))), now + PATIENCE_NANOS, now);
             }
+            return Math.min(core.idleNanos(now), dueNanos - now > 0 ? dueNanos - now : SECOND);
         }
 
         @Override
@@ -211,6 +230,7 @@ public final class ClientCrowd {
 
         @Override
         public void answered(String endpoint, List<Packet> packets) {
+            tickNanos[number] = System.nanoTime();
             for (Packet packet : packets) {
                 if (packet instanceof Packet.Answer answer) {
                     leader = answer.response() instanceof Response.Done ? addresses.indexOf(endpoint) : leader;
@@ -221,6 +241,7 @@ public final class ClientCrowd {
 
         @Override
         public void unreachable(String endpoint, boolean refused, String why) {
+            tickNanos[number] = System.nanoTime();
             core.portRefuses(endpoint, refused);
             core.lost(endpoint, false, why, System.nanoTime());
         }
