@@ -426,7 +426,7 @@ final class Outgoing implements Connection.Owner {
 
     /**
      * Handles the loss of an open connection: reports it, and connects again at once to find out
-     * whether the process still runs.
+     * whether the process still runs. A client does that only for its next request.
      */
     private void lost(String why) {
         leave();
@@ -441,12 +441,14 @@ final class Outgoing implements Connection.Owner {
         shared.counts.connectionsLost++;
         dropRequests();
         SocketShared.LOG.debug("connection lost: endpoint={} lane={} why={}", endpoint, lane, why);
-        probes = PROBES;
+        probes = lane == Lane.CLIENT ? 0 : PROBES;
         quickLosses = System.nanoTime() - openedNanos < QUICK_NANOS ? quickLosses + 1 : 0;
         if (quickLosses > QUICK_LOSSES_MAX) {
             lastRefused = false;
             lastFailure = why;
-            waitToDial(true);
+            waitToDial(lane != Lane.CLIENT);
+        } else if (lane == Lane.CLIENT) {
+            state = State.IDLE;
         } else {
             dial();
         }
