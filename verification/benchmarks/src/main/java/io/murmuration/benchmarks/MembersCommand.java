@@ -89,7 +89,9 @@ final class MembersCommand implements Callable<Integer> {
         return printing.print("members", figures);
     }
 
-    /** Ten members are a cluster of their own, so that those of the large one have nothing to load. */
+    /**
+     * Ten members are a cluster of their own, so that those of the large one have nothing to load.
+     */
     private List<Spent> measureFew() throws Exception {
         Path work = Home.told().freshWork("members");
         try (Children children = new Children()) {
@@ -219,7 +221,8 @@ final class MembersCommand implements Callable<Integer> {
 
         Jvm(Children children, Path folder, String heap) throws IOException {
             // Beside thousands of threads, the second compiler never gets through its work.
-            List<String> options = List.of("-Xms" + heap, "-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC");
+            List<String> options =
+                    List.of("-Xms" + heap, "-Xmx" + heap, "-XX:TieredStopAtLevel=1", "-XX:+UseParallelGC");
             // The voters go first, as if they had machines of their own.
             List<String> command = new ArrayList<>(folder.endsWith("voters") ? List.of() : List.of("nice", "-n", "15"));
             command.addAll(Home.told().loggingJvm(options, ManyMembers.class.getName()));
@@ -243,7 +246,9 @@ final class MembersCommand implements Callable<Integer> {
             if (answer == null || answer.startsWith("error")) {
                 throw new IOException("'" + command + "' has failed: " + (answer == null ? "no process" : answer));
             }
-            return Arrays.stream(answer.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+            return Arrays.stream(answer.split(" ", -1))
+                    .mapToLong(Long::parseLong)
+                    .toArray();
         }
     }
 }

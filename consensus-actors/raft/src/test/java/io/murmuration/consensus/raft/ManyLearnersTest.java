@@ -56,7 +56,8 @@ class ManyLearnersTest {
         for (int tick = 0; tick < 40; tick++) {
             group.ticks(1);
             assertThat(group.get(9).hearsLeader()).isTrue();
-            assertThat(Objects.requireNonNull(group.leader().tracker().get(9)).isHeard()).isTrue();
+            assertThat(Objects.requireNonNull(group.leader().tracker().get(9)).isHeard())
+                    .isTrue();
         }
     }
 

@@ -106,7 +106,8 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
 
     private static boolean hasCaughtUp(ReplicaStatus replica, long commitIndex, boolean voter) {
         boolean near = replica.matchIndex() + CAUGHT_UP_ENTRIES >= commitIndex;
-        return replica.state().equals("batched") || (near && (voter || replica.state().equals("replicate")));
+        return replica.state().equals("batched")
+                || (near && (voter || replica.state().equals("replicate")));
     }
 
     /** Returns whether a replica that is present waits to be relieved. */

@@ -256,7 +256,9 @@ final class ReconfigurationHandler {
             return progress != null;
         }
         return progress.isHeard()
-                && (progress.keepsUpWithBatches() || progress.match() + CAUGHT_UP_ENTRIES >= context.raft().commitIndex());
+                && (progress.keepsUpWithBatches()
+                        || progress.match() + CAUGHT_UP_ENTRIES
+                                >= context.raft().commitIndex());
     }
 
     /** Promotes a learner that has caught up and is needed. Called with every tick. */
@@ -295,7 +297,9 @@ final class ReconfigurationHandler {
         ReplicaSet voters = configuration().voters();
         for (int i = 0; own != null && i < voters.size(); i++) {
             ReplicaAddress voter = context.state.address(voters.at(i));
-            if (voter != null && voter.replica() != context.raft().id() && voter.node().equals(own.node())) {
+            if (voter != null
+                    && voter.replica() != context.raft().id()
+                    && voter.node().equals(own.node())) {
                 return true;
             }
         }

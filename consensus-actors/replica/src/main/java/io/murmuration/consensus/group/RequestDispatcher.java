@@ -198,7 +198,8 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
 
     /** A learner that gets batches asks for the next one, since a client waits. */
     private void takeAtLeast(long origin, Request.Query query, ReadMode.AtLeast mode, long arrivedNanos) {
-        if (context.state.machine().version() < mode.revision() && context.raft().getsBatches()) {
+        if (context.state.machine().version() < mode.revision()
+                && context.raft().getsBatches()) {
             reads.probe();
         }
         localReads.takeAtLeast(origin, query, mode, arrivedNanos);

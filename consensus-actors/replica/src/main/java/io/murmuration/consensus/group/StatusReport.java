@@ -103,7 +103,9 @@ final class StatusReport {
             return new ReplicaStatus(address, role, -1, active, half(configuration, id));
         }
         boolean self = id == raft.id();
-        String state = progress.keepsUpWithBatches() ? "batched" : progress.state().name().toLowerCase(Locale.ROOT);
+        String state = progress.keepsUpWithBatches()
+                ? "batched"
+                : progress.state().name().toLowerCase(Locale.ROOT);
         boolean failing = state.equals("snapshot") && snapshots.keepsFailing(id);
         return new ReplicaStatus(
                 address, role, progress.match(), self || progress.isHeard(), self ? "" : failing ? "failing" : state);

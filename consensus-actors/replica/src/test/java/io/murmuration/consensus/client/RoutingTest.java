@@ -56,7 +56,8 @@ class RoutingTest {
 
     @Test
     void aLostConnectionIsNoticedAmongHundredsOfEndpoints() {
-        ClientRig large = new ClientRig(IntStream.range(0, 250).mapToObj(i -> "n" + i).toArray(String[]::new));
+        ClientRig large =
+                new ClientRig(IntStream.range(0, 250).mapToObj(i -> "n" + i).toArray(String[]::new));
         large.core.query(ReadMode.LINEARIZABLE, ClientRig.BODY, large.in(9_000), large.now);
 
         large.core.lost("n0", true, "refused", large.now);

@@ -60,7 +60,8 @@ public final class ManyMembers {
         int[] numbers = words.stream().skip(1).mapToInt(Integer::parseInt).toArray();
         return switch (words.get(0)) {
             case "start" -> start(numbers[0], numbers[1]);
-            case "serving" -> count(node -> onReplica(node, LocalTree::whyNotReady).isEmpty());
+            case "serving" ->
+                count(node -> onReplica(node, LocalTree::whyNotReady).isEmpty());
             case "seeing" -> count(node -> node.membership().view().live().size() == numbers[0]);
             case "singleton" -> singleton();
             case "token" -> token.toString();
@@ -134,7 +135,9 @@ public final class ManyMembers {
             TimeUnit.MILLISECONDS.sleep(50);
             long begun = System.nanoTime();
             long revision = newest().put("own", VALUE).toCompletableFuture().get();
-            newest().status(new ReadMode.AtLeast(revision)).toCompletableFuture().get();
+            newest().status(new ReadMode.AtLeast(revision))
+                    .toCompletableFuture()
+                    .get();
             micros[i] = (System.nanoTime() - begun) / 1_000;
         }
         Arrays.sort(micros);

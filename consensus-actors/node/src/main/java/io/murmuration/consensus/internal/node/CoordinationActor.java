@@ -302,8 +302,8 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     }
 
     /**
-     * A look takes time for each member. So the events of two milliseconds for each member share one,
-     * and the looks take the same share of this thread in a cluster of any size.
+     * A look takes time for each member. So the events of two milliseconds for each member share
+     * one, and the looks take the same share of this thread in a cluster of any size.
      */
     private void refreshInTime() {
         int members = view == null ? 0 : view.byName().size();

@@ -145,7 +145,8 @@ public final class NodeRecovery {
             }
             configured = members.replicas().size();
         } else if (watch != null
-                && (event instanceof CoordinationEvent.QuorumLost || event instanceof CoordinationEvent.QuorumRegained)) {
+                && (event instanceof CoordinationEvent.QuorumLost
+                        || event instanceof CoordinationEvent.QuorumRegained)) {
             watch.changed();
         }
     }

@@ -57,7 +57,9 @@ final class MemberWatch implements MembershipListener {
 
     private boolean isUnsuspected(Member member) {
         return member.state() == MemberState.ALIVE
-                && member.endpoint(Attributes.AKKA).filter(known.suspected()::contains).isEmpty();
+                && member.endpoint(Attributes.AKKA)
+                        .filter(known.suspected()::contains)
+                        .isEmpty();
     }
 
     private static boolean hasSameAddress(Member before, Member now) {
