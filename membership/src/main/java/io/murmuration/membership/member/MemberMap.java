@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Members by name, immutable. A change takes logarithmic time and memory, since the new map shares
  * the rest with the old one. It is a treap whose priorities are hashes of the names.
  */
+@SuppressWarnings("JdkObsolete") // A view promises a SortedMap, and no more.
 final class MemberMap extends AbstractMap<String, Member> implements SortedMap<String, Member> {
 
     private record Node(

@@ -83,9 +83,9 @@ final class MembersCommand implements Callable<Integer> {
             most.ask("write 64 0 " + 1_000 * window);
             compare(few, measure(voters, most, members));
             electAndKill(children, voters, most, tenth);
-            note("elections of the store", "terms", voters.ask("leader")[3] - term, Bound.atMost(0));
+            note("elections of the store", "terms", (double) (voters.ask("leader")[3] - term), Bound.atMost(0));
         }
-        note("failed writes", "writes", failedWrites, Bound.atMost(0));
+        note("failed writes", "writes", (double) failedWrites, Bound.atMost(0));
         return printing.print("members", figures);
     }
 
@@ -114,7 +114,7 @@ final class MembersCommand implements Callable<Integer> {
         note(size + " members, idle", "messages a second", idle.messages / idle.seconds, null);
         note(size + " members, idle", "µs a second", idle.micros / idle.seconds, null);
         note(size + " members, " + TRICKLE.name, "µs a second", trickle.micros / trickle.seconds, null);
-        note(size + " members, a write and its local read", "µs", writer.ask("own")[0], null);
+        note(size + " members, a write and its local read", "µs", (double) writer.ask("own")[0], null);
         for (Load load : LOADS) {
             Spent under = window(voters, writer, load);
             spent.add(under);
@@ -122,7 +122,7 @@ final class MembersCommand implements Callable<Integer> {
             note(subject, "writes a second", under.writes / under.seconds, null);
             note(subject, "messages a write, with idle work", under.messages / under.writes, null);
             note(subject, "µs a write, with idle work", under.micros / under.writes, null);
-            note(subject, "batched learners", voters.ask("leader")[2], null);
+            note(subject, "batched learners", (double) voters.ask("leader")[2], null);
         }
         return spent;
     }
