@@ -53,6 +53,9 @@ final class Reconfiguration {
     /** Applies a committed change: from now on it is in force on this replica. */
     Configuration apply(ConfigChange change) {
         Configuration next = ConfigChanger.apply(replica.tracker.configuration(), change);
+        if (replica.isLeader()) {
+            replication.sendLastBatches(next);
+        }
         replica.tracker.switchTo(next, replica.log.lastIndex());
         // The majority that granted the lease may not overlap with the majorities of later
         // configurations.

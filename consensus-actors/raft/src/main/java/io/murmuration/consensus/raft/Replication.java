@@ -65,6 +65,16 @@ final class Replication {
         }
     }
 
+    /** Tells the learners that a configuration leaves out, since they get no further batch. */
+    void sendLastBatches(Configuration next) {
+        for (int i = 0; i < replica.tracker.size(); i++) {
+            Progress peer = replica.tracker.at(i);
+            if (peer.awaitsBatch() && !next.contains(peer.id)) {
+                sendBatch(peer, true);
+            }
+        }
+    }
+
     /** Handles a request for a read index: a client of that replica may wait for the entries. */
     void onReadIndex(long asker) {
         Progress peer = replica.tracker.get(asker);

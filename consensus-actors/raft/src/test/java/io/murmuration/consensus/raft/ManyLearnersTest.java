@@ -80,6 +80,15 @@ class ManyLearnersTest {
     }
 
     @Test
+    void aRemovedLearnerLearnsOfIt() {
+        Group group = group(40);
+        group.get(1).propose(ConfigChange.of(ConfigChange.ChangeType.REMOVE, 9));
+        group.settle();
+
+        assertThat(group.get(9).configuration().contains(9)).isFalse();
+    }
+
+    @Test
     void aLostBatchIsSentAgainWithoutFurtherWrites() {
         Group group = group(40);
         write(group);
