@@ -223,6 +223,7 @@ class FormationTest {
         formOneCluster(start(2));
 
         assertThat(founders).containsExactly(first);
+        pass(2); // its last read ends with its deadline, about when its session does
         assertThat(first.formation.waitsFor()).startsWith("the store");
     }
 
