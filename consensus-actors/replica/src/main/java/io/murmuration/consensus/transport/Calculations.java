@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Calculations {
 
-    /** What a calculation is for, the most urgent first. */
+    /** The purpose of a calculation, the most urgent first. */
     enum Rank {
         NODE,
         /** A handshake into which work has gone. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Places<C> {
 
-    /** Who has connected. */
+    /** The kind of peer that has connected. */
     enum Kind {
         /** A lane between replicas, or of an observer. */
         REPLICA,

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What many sessions cost their client. */
+/** Counts the work of a client with many sessions. */
 class ManySessionsTest {
 
     private final ClientRig rig = new ClientRig("a", "b");

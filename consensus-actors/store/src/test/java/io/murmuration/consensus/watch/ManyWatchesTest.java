@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What many watches cost, counted at two sizes. */
+/** Counts the work for many watches, at two sizes. */
 class ManyWatchesTest {
 
     private final WrittenHistory history = new WrittenHistory();

@@ -54,8 +54,10 @@ final class ReadBugs {
                             "if (leaseGranted() && replica.leader != hintedLeader) { replica.counters")
                     .at(
                             "Election",
-                            "replica.outbox.isSilent() || leaseGranted()) {",
-                            "replica.outbox.isSilent() || (leaseGranted() && cause != Cause.HINT)) {")
+                            "void campaign(Cause cause) { if (!mayCampaign()) {",
+                            "void campaign(Cause cause) { if (!mayCampaign() && !(cause == Cause.HINT"
+                                    + " && leaseGranted() && !replica.isLeader() && replica.isPromotable()"
+                                    + " && !replica.outbox.isSilent())) {")
                     .foundBy("PROMISE_KEPT", "LEASES_APART", "FRESH_READS"),
             Bug.of("18", "a leadership transfer makes voters break lease promises")
                     .at(
@@ -64,8 +66,10 @@ final class ReadBugs {
                             "if (leaseGranted() && !request.transfer()) { replica.counters")
                     .at(
                             "Election",
-                            "replica.outbox.isSilent() || leaseGranted()) {",
-                            "replica.outbox.isSilent() || (leaseGranted() && cause != Cause.TRANSFER)) {")
+                            "void campaign(Cause cause) { if (!mayCampaign()) {",
+                            "void campaign(Cause cause) { if (!mayCampaign() && !(cause == Cause.TRANSFER"
+                                    + " && leaseGranted() && !replica.isLeader() && replica.isPromotable()"
+                                    + " && !replica.outbox.isSilent())) {")
                     .at("Election", "transferDue = leaseGranted();", "transferDue = false;")
                     .at(
                             "Transfer",
