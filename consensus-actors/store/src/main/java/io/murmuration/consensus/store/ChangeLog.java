@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeLog {
 
     private static final int CHANGES = HistoryBlock.CHANGES;
+    private static final int LOOKED_BACK = 16;
 
     private final Newest newest;
     private final List<HistoryBlock> blocks = new ArrayList<>();
@@ -220,6 +221,25 @@ final class ChangeLog {
             }
         }
         return null;
+    }
+
+    /**
+     * Returns the revision of a key's first change since {@code from}; {@code from} itself if the
+     * key has changed too often to look.
+     *
+     * @param head the newest version of the key, which is not older than {@code from}
+     */
+    long firstSince(Version head, long from) {
+        long first = from;
+        long place = head.place;
+        for (int looked = 0; isKept(place) && block(place).revision(change(place)) >= from; looked++) {
+            if (looked == LOOKED_BACK) {
+                return from;
+            }
+            first = block(place).revision(change(place));
+            place = block(place).previous(change(place));
+        }
+        return first;
     }
 
     /** @param then the keys at this moment */

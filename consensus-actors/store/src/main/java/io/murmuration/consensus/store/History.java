@@ -30,8 +30,13 @@ public interface History {
      */
     long read(long from, long maxBytes, RevisionSink sink);
 
-    /** Returns the revision of the last change of a key. If that is compacted, it may return 0. */
-    long lastChange(Bytes key);
+    /**
+     * Skips revisions that do not change a key. Returns its first change from {@code from} on, or
+     * the revision after the newest. For a key that has changed often, it may skip nothing.
+     *
+     * @param from from {@link #compactedBelow} to the revision after the newest
+     */
+    long nextChange(Bytes key, long from);
 
     /** Says whether a user's watch leaves out a key, although the user may read its range. */
     default boolean hides(Bytes key, Caller caller) {

@@ -103,9 +103,9 @@ final class KeySpace implements History {
     }
 
     @Override
-    public long lastChange(Bytes key) {
+    public long nextChange(Bytes key, long from) {
         Version head = keys.get(key);
-        return head == null ? 0 : head.modRevision;
+        return head == null || head.modRevision < from ? revision() + 1 : log.firstSince(head, from);
     }
 
     Bounds bounds() {

@@ -571,7 +571,7 @@ public final class Store implements StateMachine, History {
     }
 
     @Override
-    public long lastChange(Bytes key) {
-        return keys.lastChange(key);
+    public long nextChange(Bytes key, long from) {
+        return keys.nextChange(key, from);
     }
 }

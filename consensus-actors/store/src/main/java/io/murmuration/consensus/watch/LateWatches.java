@@ -27,6 +27,9 @@ final class LateWatches {
         private final WatchIndex index = new WatchIndex();
         private long next;
 
+        /** Its slices grow, since its watches may need no more than the first revision. */
+        private long sliceBytes = 1;
+
         private Cohort(long next) {
             this.next = next;
         }
@@ -42,6 +45,8 @@ final class LateWatches {
             index.add(watch);
         }
     }
+
+    private static final long SECOND_SLICE_BYTES = 256;
 
     private final History history;
     private final long sliceBytes;
@@ -92,8 +97,9 @@ final class LateWatches {
         Reading reading = new Reading((isTurnOfOldest ? cohorts.pollFirstEntry() : cohorts.pollLastEntry()).getValue());
         boolean isKept = reading.cohort.next >= history.compactedBelow();
         if (isKept) {
-            history.read(
-                    reading.cohort.next, sliceBytes, (revision, changes) -> reading.take(revision, changes, steps));
+            long bytes = reading.cohort.sliceBytes;
+            history.read(reading.cohort.next, bytes, (revision, changes) -> reading.take(revision, changes, steps));
+            reading.cohort.sliceBytes = Math.min(sliceBytes, Math.max(SECOND_SLICE_BYTES, 2 * bytes));
         }
         Cohort cohort = reading.cohort;
         if (!isKept || cohort.next > history.revision()) {

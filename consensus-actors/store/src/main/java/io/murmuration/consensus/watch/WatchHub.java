@@ -310,16 +310,21 @@ public final class WatchHub implements WatchService {
         }
     }
 
-    /** A watch of a key that has not changed, as that of a lock's waiter, needs no history. */
+    /** A watch of one key, as that of a lock's waiter, reads only the revisions that change it. */
     private void catchUp(Watch watch) {
-        if (watch.next >= history.compactedBelow()
-                && watch.scope().isSingle()
-                && history.lastChange(watch.scope().from()) < watch.next) {
-            watch.next = Math.max(watch.next, history.revision() + 1);
+        watch.next = nextChange(watch);
+        if (watch.next > history.revision()) {
             leftHistory(watch);
         } else {
             late.add(watch);
         }
+    }
+
+    private long nextChange(Watch watch) {
+        boolean isKept = watch.next >= history.compactedBelow() && watch.next <= history.revision();
+        return isKept && watch.scope().isSingle()
+                ? history.nextChange(watch.scope().from(), watch.next)
+                : watch.next;
     }
 
     private void leftHistory(Watch watch) {
@@ -353,6 +358,9 @@ public final class WatchHub implements WatchService {
             steps--;
             if (watch.spec.once()) {
                 end(watch, new WatchEvent.Ended("the watch was for the first change only"));
+            } else if (watch.state == State.CATCHING_UP && nextChange(watch) > watch.next) {
+                late.remove(watch);
+                arriving.add(watch);
             }
         }
     }

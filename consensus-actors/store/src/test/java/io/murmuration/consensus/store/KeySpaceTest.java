@@ -6,8 +6,12 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.command.Output;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +66,33 @@ class KeySpaceTest {
             }
         }
         assertThat(keys.compactedBelow()).as("compacted automatically").isGreaterThan(10_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void theNextChangeOfAKeySkipsAllOtherRevisionsAndNoneOfItsOwn(long seed) {
+        Random random = new Random(seed);
+        KeySpace keys = new KeySpace(new Bounds(Bounds.INITIAL.quotaBytes(), 200_000));
+        Map<Bytes, TreeSet<Long>> changes = new HashMap<>();
+        for (int step = 0; step < 10_000; step++) {
+            Bytes key = key(random.nextInt(1 + random.nextInt(300)));
+            Version there = keys.get(key);
+            if (there == null || random.nextBoolean()) {
+                keys.put(key, Bytes.of("v"), 0);
+            } else {
+                keys.delete(there);
+            }
+            keys.finish();
+            changes.computeIfAbsent(key, first -> new TreeSet<>()).add(keys.revision());
+
+            Bytes asked = key(random.nextInt(300));
+            long from = random.nextLong(keys.compactedBelow(), keys.revision() + 2);
+            SortedSet<Long> since = changes.getOrDefault(asked, new TreeSet<>()).tailSet(from);
+            assertThat(keys.nextChange(asked, from))
+                    .as("seed " + seed + ", step " + step)
+                    .isEqualTo(since.isEmpty() ? keys.revision() + 1 : since.size() > 16 ? from : since.first());
+        }
+        assertThat(keys.compactedBelow()).as("compacted automatically").isGreaterThan(5_000);
     }
 
     @Test

@@ -34,6 +34,22 @@ class ManyWatchesTest {
         assertThat(answers.texts()).hasSize(watches).allMatch(text -> text.endsWith(": progress " + watches));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {300, 3_000})
+    void watchesOfOneKeyThatArriveOneByOneReadOnlyTheirOwnChanges(int watches) {
+        write(watches);
+        write(watches);
+
+        for (int id = 1; id <= watches; id++) {
+            hub.open(id, new OpenWatch(id, single(id).from(1)));
+            work();
+        }
+
+        assertThat(history.read).isEqualTo(2L * watches);
+        assertThat(hub.counts().told()).isEqualTo(2L * watches);
+        assertThat(hub.counts().catchingUp()).isZero();
+    }
+
     @Test
     void aWatchOfOneKeyGetsTheChangeOrDeletionAtItsFirstRevision() {
         write(2);
@@ -66,7 +82,10 @@ class ManyWatchesTest {
     @Test
     void aWatchThatIsNearlyCurrentDoesNotWaitForOneThatIsFarBehind() {
         write(100_000);
-        hub.open(1, new OpenWatch(1, single(50_000).from(1)));
+        hub.open(
+                1,
+                new OpenWatch(
+                        1, WatchSpec.of(KeyRange.prefix(Bytes.of("50000/"))).from(1)));
         hub.open(1, new OpenWatch(2, single(100_000).from(99_999)));
 
         hub.applied();

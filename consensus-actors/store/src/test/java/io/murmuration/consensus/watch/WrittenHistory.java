@@ -7,14 +7,16 @@ import io.murmuration.consensus.store.History;
 import io.murmuration.consensus.store.RevisionSink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A history without a store, which also keeps compacted revisions for comparison. */
 final class WrittenHistory implements History {
 
     private final List<List<Change>> revisions = new ArrayList<>();
     private final TreeMap<Bytes, KeyValue> present = new TreeMap<>();
-    private final TreeMap<Bytes, Long> lastChanges = new TreeMap<>();
+    private final TreeMap<Bytes, TreeSet<Long>> changed = new TreeMap<>();
     private long oldest = 1;
     private List<Change> open = new ArrayList<>();
 
@@ -49,7 +51,8 @@ final class WrittenHistory implements History {
     void commit() {
         if (!open.isEmpty()) {
             revisions.add(List.copyOf(open));
-            open.forEach(change -> lastChanges.put(change.entry().key(), revision()));
+            open.forEach(change -> changed.computeIfAbsent(change.entry().key(), key -> new TreeSet<>())
+                    .add(revision()));
             open = new ArrayList<>();
         }
     }
@@ -90,7 +93,8 @@ final class WrittenHistory implements History {
     }
 
     @Override
-    public long lastChange(Bytes key) {
-        return lastChanges.getOrDefault(key, 0L);
+    public long nextChange(Bytes key, long from) {
+        SortedSet<Long> since = changed.getOrDefault(key, new TreeSet<>()).tailSet(from);
+        return since.isEmpty() ? revision() + 1 : since.stream().limit(5).count() == 5 ? from : since.first();
     }
 }
