@@ -630,7 +630,8 @@ public final class GroupReplica {
             snapshots.tick();
             comparison.tick();
             context.heldRedirects.tick();
-            if (context.isMachineAvailable()) {
+            // A tick of the watches may take long, so those that were missed are left out.
+            if (ticks == 1 && context.isMachineAvailable()) {
                 watches.tick();
             }
             requestDispatcher.reads.forgetLost();

@@ -37,6 +37,11 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
         /** See {@link ByteStream.Owner#announced}. */
         default void announced() {}
 
+        /** See {@link EventLoop.Handler#mayWait}. */
+        default boolean mayWait() {
+            return false;
+        }
+
         void link(LinkFrame frame);
 
         void ping();
@@ -242,6 +247,11 @@ final class Connection implements EventLoop.Handler, ByteStream.Owner {
             stream.end();
             abort();
         }
+    }
+
+    @Override
+    public boolean mayWait() {
+        return owner.mayWait();
     }
 
     @Override

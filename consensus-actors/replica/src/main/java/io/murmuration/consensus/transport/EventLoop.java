@@ -8,9 +8,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * #TASKS_PER_TURN} tasks, fewer if they take long, and at last the end-of-turn tasks, such as
  * writing to the sockets.
  *
+ * <p>The sockets of clients take turns, and few are served while tasks wait. The backlog of a crowd
+ * so stays in its sockets, and the heartbeats of replicas never queue behind it.
+ *
  * <p>{@link #execute} and the other methods of an executor are thread-safe. Those for timers, turns
  * and sockets are for the loop's own thread.
  */
@@ -43,6 +48,11 @@ public final class EventLoop extends AbstractExecutorService {
 
         /** The channel of {@code key} is ready for the operations in its ready set. */
         void ready(SelectionKey key);
+
+        /** Returns whether the channel is that of a client, and so may wait for a later turn. */
+        default boolean mayWait() {
+            return false;
+        }
     }
 
     private record Timer(long dueNanos, long order, Runnable task) implements Comparable<Timer> {
@@ -54,6 +64,10 @@ public final class EventLoop extends AbstractExecutorService {
     }
 
     static final int TASKS_PER_TURN = 256;
+    static final int CLIENTS_PER_TURN = 128;
+
+    /** The same if the last turn has left tasks undone. */
+    static final int CLIENTS_BESIDE_TASKS = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
     private static final ThreadLocal<@Nullable EventLoop> CURRENT = new ThreadLocal<>();
@@ -63,6 +77,7 @@ public final class EventLoop extends AbstractExecutorService {
     private final Queue<Runnable> fromOthers = new ConcurrentLinkedQueue<>();
     private final ArrayDeque<Runnable> own = new ArrayDeque<>();
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    private final Set<SelectionKey> waitingClients = new LinkedHashSet<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
     private final Selector selector;
@@ -73,6 +88,7 @@ public final class EventLoop extends AbstractExecutorService {
     private final ArrayDeque<Runnable> afterEnd = new ArrayDeque<>();
     private final AtomicLong turns = new AtomicLong(1);
     private long timerOrder;
+    private int clientsLeft = CLIENTS_PER_TURN;
     private @Nullable BufferPool buffers;
     private @Nullable TlsBuffers tls;
     private volatile boolean stopping;
@@ -238,7 +254,7 @@ public final class EventLoop extends AbstractExecutorService {
 
     private void turn() {
         try {
-            if (hasTasks() || !atEnd.isEmpty()) {
+            if (hasTasks() || !atEnd.isEmpty() || !waitingClients.isEmpty()) {
                 selector.selectNow(this::dispatch);
             } else if (spinNanos == 0 || !spin()) {
                 sleep();
@@ -246,8 +262,10 @@ public final class EventLoop extends AbstractExecutorService {
         } catch (IOException e) {
             throw new UncheckedIOException("the event loop failed to select ready sockets", e);
         }
+        serveWaitingClients();
         runTimers();
         runTasks();
+        clientsLeft = own.isEmpty() ? CLIENTS_PER_TURN : CLIENTS_BESIDE_TASKS;
         runEnds();
         turns.setOpaque(turns.getPlain() + 1);
     }
@@ -298,6 +316,28 @@ public final class EventLoop extends AbstractExecutorService {
     }
 
     private void dispatch(SelectionKey key) {
+        if (!((Handler) key.attachment()).mayWait()) {
+            serve(key);
+        } else if (clientsLeft > 0 && waitingClients.isEmpty()) {
+            clientsLeft--;
+            serve(key);
+        } else {
+            waitingClients.add(key);
+        }
+    }
+
+    private void serveWaitingClients() {
+        for (; clientsLeft > 0 && !waitingClients.isEmpty(); clientsLeft--) {
+            SelectionKey oldest = waitingClients.iterator().next();
+            waitingClients.remove(oldest);
+            // Its handler may have closed it meanwhile, or stopped reading.
+            if (oldest.isValid() && (oldest.readyOps() & ~oldest.interestOps()) == 0) {
+                serve(oldest);
+            }
+        }
+    }
+
+    private void serve(SelectionKey key) {
         Handler handler = (Handler) key.attachment();
         try {
             handler.ready(key);

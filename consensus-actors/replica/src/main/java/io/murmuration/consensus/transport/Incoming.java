@@ -36,6 +36,7 @@ final class Incoming implements Connection.Owner {
     private boolean onTrial;
 
     private boolean writes;
+    private boolean ofReplica;
     private boolean ofObserver;
     private boolean paused;
     private @Nullable Subject peer;
@@ -87,6 +88,11 @@ final class Incoming implements Connection.Owner {
     @Override
     public void announced() {
         shared.places.announced(this);
+    }
+
+    @Override
+    public boolean mayWait() {
+        return !ofReplica;
     }
 
     /** Reads what has arrived, without waiting for the turn of this connection. */
@@ -149,7 +155,11 @@ final class Incoming implements Connection.Owner {
             return;
         }
         if (!greeted && nowNanos - deadlineNanos >= 0) {
-            end("handshake timed out");
+            // Its greeting may have arrived, and not have had its turn.
+            readNow();
+            if (!greeted) {
+                end("handshake timed out");
+            }
             return;
         }
         if (onTrial && nowNanos - deadlineNanos >= 0) {
@@ -214,10 +224,11 @@ final class Incoming implements Connection.Owner {
                 return;
             }
         }
-        if (kind != Places.Kind.REPLICA) {
+        ofReplica = kind == Places.Kind.REPLICA;
+        if (!ofReplica) {
             connection.ration();
         }
-        ofObserver = kind == Places.Kind.REPLICA && greeting.lane() == Lane.OBSERVER.number();
+        ofObserver = ofReplica && greeting.lane() == Lane.OBSERVER.number();
         connection.send(ofObserver && answer instanceof LinkFrame.Welcome welcome ? forObserver(welcome) : answer);
         greeted = true;
         node = greeting.node();

@@ -55,6 +55,9 @@ final class Outgoing implements Connection.Owner {
      */
     private static final int UNPROVEN_FACTOR = 3;
 
+    /** See {@link #doublings}. */
+    private static final int MAX_DOUBLINGS = 3;
+
     /** Quick attempts to connect after a loss, which find out whether the process still runs. */
     private static final int PROBES = 10;
 
@@ -72,6 +75,13 @@ final class Outgoing implements Connection.Owner {
     private long attempt; // distinguishes the callbacks of this attempt to connect from those of earlier ones
     private long deadlineNanos;
     private int failures;
+
+    /**
+     * How often a client's time for a handshake or a ping is doubled, since it was too short. A
+     * port that is busy with a crowd would never catch up if all of them kept connecting anew.
+     */
+    private int doublings;
+
     private int turn; // selects one of the addresses of a name
     private boolean lastRefused;
     private String lastFailure = "the last connection attempt failed";
@@ -84,7 +94,7 @@ final class Outgoing implements Connection.Owner {
     private long pingNanos;
     private boolean pinged;
     private long id;
-    private @Nullable SocketChannel dialling;
+    private @Nullable SelectionKey dialling;
     private @Nullable Connection connection;
     private @Nullable Subject peer;
     private @Nullable ObservedPort observed;
@@ -169,7 +179,7 @@ final class Outgoing implements Connection.Owner {
         switch (state) {
             case DIALLING, GREETING -> {
                 if (nowNanos - deadlineNanos >= 0) {
-                    fail(state == State.DIALLING ? "connect timed out" : "handshake timed out", false);
+                    giveUpUnlessAnswered();
                 }
             }
             case OPEN -> sweepOpen(nowNanos);
@@ -180,6 +190,26 @@ final class Outgoing implements Connection.Owner {
             }
             case WAITING, CLOSED -> {}
         }
+    }
+
+    /** The answer may have arrived, and not have had its turn on a busy loop. */
+    private void giveUpUnlessAnswered() {
+        State before = state;
+        long mine = attempt;
+        if (connection != null) {
+            connection.resumed();
+        } else if (dialling != null) {
+            connectable(dialling);
+        }
+        if (state == before && attempt == mine) {
+            long millis = shared.settings.patience().handshakeTimeout().toMillis() << doublings;
+            waitLonger(state == State.GREETING);
+            fail(state == State.DIALLING ? "connect timed out" : "handshake timed out after " + millis + " ms", false);
+        }
+    }
+
+    private void waitLonger(boolean wanted) {
+        doublings = wanted && lane == Lane.CLIENT ? Math.min(doublings + 1, MAX_DOUBLINGS) : 0;
     }
 
     void close() {
@@ -227,6 +257,10 @@ final class Outgoing implements Connection.Owner {
 
     @Override
     public void ping() {
+        if (System.nanoTime() - pingNanos
+                < shared.settings.patience().pingInterval().toNanos()) {
+            waitLonger(false);
+        }
         pinged = false;
     }
 
@@ -268,20 +302,19 @@ final class Outgoing implements Connection.Owner {
             return;
         }
         boolean asked = pinged || current.isBlocked();
-        if (asked) {
-            long since = current.lastHeardNanos();
-            since = current.lastProgressNanos() - since > 0 ? current.lastProgressNanos() : since;
-            long limit = shared.settings.patience().silenceLimit().toNanos();
-            boolean unproven = pinged
-                    && Math.min(nowNanos - pingNanos, nowNanos - current.lastProofNanos()) > UNPROVEN_FACTOR * limit;
-            if (nowNanos - since > limit || unproven) {
+        if (asked && isSilent(current, nowNanos)) {
+            // The answer may have arrived, and not have had its turn on a busy loop.
+            current.resumed();
+            if (current.isOpen() && isSilent(current, nowNanos)) {
                 current.close();
                 if (observed != null) {
                     observed.provesNothing();
                 }
-                lost("silent for " + shared.settings.patience().silenceLimit().toMillis() + " ms");
-                return;
+                long millis = shared.settings.patience().silenceLimit().toMillis() << doublings;
+                waitLonger(true);
+                lost("silent for " + millis + " ms");
             }
+            return;
         }
         if (lane == Lane.CLIENT && isUsed && !asked && current.lastHeardNanos() - current.lastProgressNanos() > 0) {
             // A response has shown what a ping would.
@@ -295,6 +328,14 @@ final class Outgoing implements Connection.Owner {
             pingNanos = nowNanos;
             isUsed = false;
         }
+    }
+
+    private boolean isSilent(Connection current, long nowNanos) {
+        long limit = shared.settings.patience().silenceLimit().toNanos() << doublings;
+        boolean unproven =
+                pinged && Math.min(nowNanos - pingNanos, nowNanos - current.lastProofNanos()) > UNPROVEN_FACTOR * limit;
+        return unproven
+                || Math.min(nowNanos - current.lastHeardNanos(), nowNanos - current.lastProgressNanos()) > limit;
     }
 
     private void dial() {
@@ -324,27 +365,31 @@ final class Outgoing implements Connection.Owner {
             fail(failure == null ? "no address" : String.valueOf(failure.getMessage()), false);
             return;
         }
+        SocketChannel channel = null;
         try {
-            SocketChannel channel = SocketChannel.open();
-            dialling = channel;
+            channel = SocketChannel.open();
             dialled = address;
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             SelectionKey key = shared.loop.register(channel, SelectionKey.OP_CONNECT, this::connectable);
-            if (channel.connect(address)) {
+            dialling = key;
+            // On the same machine, the connection is open when connect returns.
+            if (channel.connect(address) || channel.finishConnect()) {
                 greet(key);
             }
         } catch (IOException e) {
+            if (channel != null) {
+                SocketShared.closeQuietly(channel);
+            }
             failDial(e);
         }
     }
 
     private void connectable(SelectionKey key) {
-        SocketChannel channel = dialling;
-        if (channel == null || key.channel() != channel) {
+        if (key != dialling) {
             return;
         }
         try {
-            if (channel.finishConnect()) {
+            if (((SocketChannel) key.channel()).finishConnect()) {
                 greet(key);
             }
         } catch (IOException e) {
@@ -369,7 +414,7 @@ final class Outgoing implements Connection.Owner {
         dialling = null;
         state = State.GREETING;
         deadlineNanos = System.nanoTime()
-                + shared.settings.patience().handshakeTimeout().toNanos();
+                + (shared.settings.patience().handshakeTimeout().toNanos() << doublings);
         long stale = lane == Lane.CLIENT
                 ? 0
                 : shared.settings.patience().staleAfter().toNanos();
@@ -441,6 +486,7 @@ final class Outgoing implements Connection.Owner {
         shared.counts.connectionsLost++;
         dropRequests();
         SocketShared.LOG.debug("connection lost: endpoint={} lane={} why={}", endpoint, lane, why);
+        report(false, why);
         probes = lane == Lane.CLIENT ? 0 : PROBES;
         quickLosses = System.nanoTime() - openedNanos < QUICK_NANOS ? quickLosses + 1 : 0;
         if (quickLosses > QUICK_LOSSES_MAX) {
@@ -452,7 +498,6 @@ final class Outgoing implements Connection.Owner {
         } else {
             dial();
         }
-        report(false, why);
     }
 
     /**
@@ -515,8 +560,7 @@ final class Outgoing implements Connection.Owner {
     private long backoffNanos() {
         long least = shared.settings.patience().minBackoff().toNanos();
         long most = shared.settings.patience().maxBackoff().toNanos();
-        int doublings = Math.min(failures - 1, Long.numberOfLeadingZeros(least) - 1);
-        long full = Math.min(most, least << doublings);
+        long full = Math.min(most, least << Math.min(failures - 1, Long.numberOfLeadingZeros(least) - 1));
         return full / 2 + random.nextLong(full / 2 + 1);
     }
 
@@ -532,7 +576,7 @@ final class Outgoing implements Connection.Owner {
      */
     private void report(boolean refused, String why) {
         pendingReports++;
-        shared.loop.execute(() -> {
+        shared.loop.atEndOfTurn(() -> {
             pendingReports--;
             if (state != State.CLOSED) {
                 shared.receiver.unreachable(endpoint, refused, why);
@@ -542,7 +586,7 @@ final class Outgoing implements Connection.Owner {
 
     private void abandon() {
         if (dialling != null) {
-            SocketShared.closeQuietly(dialling);
+            SocketShared.closeQuietly(dialling.channel());
             dialling = null;
         }
         leave();

@@ -9,12 +9,19 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.nio.channels.SelectionKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -119,6 +126,52 @@ class EventLoopTest {
         });
 
         assertThat(done.join()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aReplicaIsServedInEachTurnAndClientsTakeTurns() throws IOException {
+        int clients = 3 * EventLoop.CLIENTS_PER_TURN;
+        List<Pipe> pipes = new ArrayList<>();
+        for (int i = 0; i <= clients; i++) {
+            pipes.add(Pipe.open());
+            pipes.get(i).sink().write(ByteBuffer.allocate(1));
+        }
+        List<Integer> served = new ArrayList<>();
+        CompletableFuture<List<Integer>> done = new CompletableFuture<>();
+
+        // Nothing is read, so each channel is ready in each turn. The last one is the replica's.
+        loop.execute(() -> IntStream.rangeClosed(0, clients)
+                .forEach(i -> register(pipes.get(i), i < clients, () -> {
+                    served.add(i);
+                    if (served.size() == clients + 3) {
+                        done.complete(List.copyOf(served));
+                    }
+                })));
+
+        assertThat(done.join()).filteredOn(i -> i == clients).hasSize(3);
+        assertThat(Set.copyOf(done.join())).hasSize(clients + 1);
+        for (Pipe pipe : pipes) {
+            pipe.source().close();
+            pipe.sink().close();
+        }
+    }
+
+    private void register(Pipe pipe, boolean ofClient, Runnable served) {
+        try {
+            loop.register(pipe.source(), SelectionKey.OP_READ, new EventLoop.Handler() {
+                @Override
+                public void ready(SelectionKey key) {
+                    served.run();
+                }
+
+                @Override
+                public boolean mayWait() {
+                    return ofClient;
+                }
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test

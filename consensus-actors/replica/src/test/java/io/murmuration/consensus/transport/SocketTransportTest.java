@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -457,6 +458,20 @@ class SocketTransportTest {
             assertThat(round(there.next(Received.class).packet())).isEqualTo(2);
             assertThat(word.refused()).isFalse();
             assertThat(word.why()).contains("silent");
+        }
+    }
+
+    @Test
+    void aClientWaitsLongerAndLongerForThePortThatItHasGivenUp() throws IOException, InterruptedException {
+        try (ServerSocket busy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                TestTransport impatient = new TestTransport(impatient())) {
+            List<String> reasons = new ArrayList<>();
+            while (Set.copyOf(reasons).size() < 2) {
+                impatient.send("127.0.0.1:" + busy.getLocalPort(), query(1));
+                reasons.add(impatient.next(Unreachable.class).why());
+            }
+
+            assertThat(reasons).containsOnly("handshake timed out after 300 ms", "handshake timed out after 600 ms");
         }
     }
 

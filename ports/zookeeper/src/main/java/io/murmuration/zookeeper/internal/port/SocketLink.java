@@ -64,6 +64,11 @@ final class SocketLink implements Link, EventLoop.Handler, ByteStream.Owner {
     }
 
     @Override
+    public boolean mayWait() {
+        return true;
+    }
+
+    @Override
     public InetSocketAddress client() {
         return client;
     }
