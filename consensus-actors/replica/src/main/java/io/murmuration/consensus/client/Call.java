@@ -65,8 +65,14 @@ abstract sealed class Call {
 
     int backoffs;
 
-    /** Consecutive timeouts at an endpoint that answered other calls meanwhile. */
+    /** Consecutive timeouts after which the next try gets twice the time. */
     int timeouts;
+
+    /** Timeouts at endpoints that were silent. From the second on, each doubles the time, too. */
+    int silences;
+
+    /** How often this try has got more time, since the client itself was late. */
+    int extensions;
 
     int refusals;
 
@@ -251,8 +257,9 @@ abstract sealed class Call {
     }
 
     /**
-     * The keep-alive of all sessions of this client. Each try is a new request with its own id and
-     * the current sessions, so that it is known when the answered request was sent.
+     * The keep-alive of all sessions of this client. Each try names the current sessions. The
+     * answer to any try counts, from when the first one was sent: a leader that needs longer than
+     * the timeout still renews them.
      */
     static final class KeepAlive extends Call {
 
@@ -276,7 +283,7 @@ abstract sealed class Call {
                     ids[count++] = session.id;
                     SessionValidity clock = session.clock;
                     if (clock != null) {
-                        clock.sent(sentNanos);
+                        clock.sent(firstSentNanos);
                     }
                 }
             }
@@ -295,11 +302,6 @@ abstract sealed class Call {
         @Override
         boolean hasEffect() {
             return false;
-        }
-
-        @Override
-        boolean renewsId() {
-            return true;
         }
     }
 

@@ -165,6 +165,7 @@ final class LeaderTracker {
         endpoint.heard = true;
         endpoint.heardNanos = nowNanos;
         endpoint.down = false;
+        endpoint.silent = false;
         endpoint.failures = 0;
         endpoint.probe = null;
         endpoint.foreign = "";
@@ -207,10 +208,37 @@ final class LeaderTracker {
         }
     }
 
+    /** Notes an endpoint that is said to lead, or has led a moment ago. It is tried first. */
+    void named(Endpoint endpoint) {
+        if (!hasLeader()) {
+            leader = endpoint;
+        }
+    }
+
     /** Notes a connection that was lost or could not be opened. */
     void lost(Endpoint endpoint, long nowNanos) {
         notLeader(endpoint, null);
+        turnAwayFrom(endpoint);
         failed(endpoint, nowNanos);
+    }
+
+    /**
+     * After the first fault of an endpoint, the search goes on at one that has had none, if
+     * possible at one that is connected. After further faults it goes round, and so reaches all.
+     */
+    private void turnAwayFrom(Endpoint faulty) {
+        if (!faulty.isSound()) {
+            return;
+        }
+        int best = -1;
+        for (int step = known.size() - 1; step >= 0; step--) {
+            int index = (next + step) % known.size();
+            Endpoint other = known.get(index);
+            if (other != faulty && other.isSound() && (best < 0 || other.heard || !known.get(best).heard)) {
+                best = index;
+            }
+        }
+        next = best < 0 ? next : best;
     }
 
     /**
@@ -219,6 +247,8 @@ final class LeaderTracker {
      */
     void timedOut(Endpoint endpoint, Call call, long nowNanos) {
         notLeader(endpoint, null);
+        turnAwayFrom(endpoint);
+        endpoint.silent = true;
         if (endpoint.probe == call) {
             failed(endpoint, nowNanos);
         }
@@ -266,6 +296,9 @@ final class LeaderTracker {
         /** Whether the connection was lost and no response has arrived since. */
         boolean down;
 
+        /** Whether a call has timed out there, and no response has arrived since. */
+        boolean silent;
+
         /** When one call may try it again. */
         long retryNanos;
 
@@ -286,6 +319,10 @@ final class LeaderTracker {
 
         Endpoint(String name) {
             this.name = name;
+        }
+
+        boolean isSound() {
+            return !down && !silent;
         }
 
         boolean isUsable(long nowNanos) {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class RequestRetrier {
 
     private static final int MAX_TIMEOUT_DOUBLINGS = 3;
+    private static final int MAX_SILENCE_DOUBLINGS = 2;
+    private static final int MAX_EXTENSIONS = 3;
 
     /** Handles the results of calls. */
     interface Owner {
@@ -170,13 +172,24 @@ final class RequestRetrier {
         }
         call.sentNanos = nowNanos;
         call.sentTo = to;
+        call.extensions = 0;
         to.pending.add(call.queue);
         if (to.down) {
             to.probe = call;
         }
-        long timeout = call.timeoutNanos(settings.attemptNanos());
-        wake(call, nowNanos + (timeout << Math.min(call.timeouts, MAX_TIMEOUT_DOUBLINGS)));
+        awaitResponse(call, to, nowNanos);
         effects.send(to.name, call.request());
+    }
+
+    /**
+     * A new leader has to accept all clients at once, so an endpoint that a replica has named gets
+     * twice the time. One that has been silent does not: that replica may know no better.
+     */
+    private void awaitResponse(Call call, Endpoint from, long nowNanos) {
+        int ofSilence = Math.min(call.silences - 1, MAX_SILENCE_DOUBLINGS);
+        int doublings = Math.max(Math.max(call.timeouts, ofSilence), call.redirected && !from.silent ? 1 : 0);
+        long timeout = call.timeoutNanos(settings.attemptNanos());
+        wake(call, nowNanos + (timeout << Math.min(doublings, MAX_TIMEOUT_DOUBLINGS)));
     }
 
     private void backOff(Call call, long nowNanos) {
@@ -214,6 +227,8 @@ final class RequestRetrier {
         if (response instanceof NotLeader elsewhere) {
             if (current) {
                 redirected(call, from, elsewhere.endpoint(), nowNanos);
+            } else {
+                redirectedLate(call, from, elsewhere.endpoint(), nowNanos);
             }
         } else if (response instanceof Failed failed) {
             if (current) {
@@ -244,8 +259,12 @@ final class RequestRetrier {
 
     private void answered(Call call, Endpoint from, Response response, long nowNanos) {
         boolean newLeader = call.route == Call.Route.LEADER && call.sentTo == from && leaderTracker.leads(from);
+        if (call.route == Call.Route.LEADER && call.sentTo != from) {
+            leaderTracker.named(from);
+        }
         call.backoffs = 0;
         call.timeouts = 0;
+        call.silences = 0;
         call.refusals = 0;
         owner.answered(call, response, nowNanos);
         if (newLeader) {
@@ -309,6 +328,30 @@ final class RequestRetrier {
             sendOrWait(call, nowNanos);
         } else {
             backOff(call, nowNanos);
+        }
+    }
+
+    /**
+     * Follows a redirect that comes after its timeout. Else a client of slow replicas would go from
+     * one to the next, and never hear where the leader is.
+     */
+    private void redirectedLate(Call call, Endpoint from, String hint, long nowNanos) {
+        Endpoint at = call.sentTo;
+        if (at == null || call.route != Call.Route.LEADER || hint.isEmpty() || leaderTracker.hasLeader()) {
+            return;
+        }
+        Endpoint leader = leaderTracker.endpoint(hint);
+        if (call.redirected || leader == from || !leader.isSound()) {
+            return;
+        }
+        call.redirected = true;
+        leaderTracker.named(leader);
+        if (leader == at) {
+            awaitResponse(call, at, nowNanos);
+        } else if (call.isRepeatable()) {
+            call.maybeExecuted = true;
+            detachFromEndpoint(call);
+            sendOrWait(call, nowNanos);
         }
     }
 
@@ -439,15 +482,20 @@ final class RequestRetrier {
         if (silent == null) {
             call.redirected = false;
             sendOrWait(call, nowNanos);
+        } else if (nowNanos - call.wakeNanos > settings.attemptNanos() / 4 && call.extensions++ < MAX_EXTENSIONS) {
+            // This process was busy or paused, and may not have sent the request or read the response.
+            awaitResponse(call, silent, nowNanos);
         } else {
             timedOut(call, silent, nowNanos);
         }
     }
 
     private void timedOut(Call call, Endpoint silent, long nowNanos) {
-        if (silent.heardSince(call.sentNanos)) {
-            call.timeouts++;
-        } else {
+        boolean answersOthers = silent.heardSince(call.sentNanos);
+        // If late responses do not count, only a longer wait lets a slow replica answer.
+        call.timeouts += answersOthers || call.renewsId() ? 1 : 0;
+        if (!answersOthers) {
+            call.silences++;
             leaderTracker.timedOut(silent, call, nowNanos);
         }
         if (!call.isRepeatable()) {

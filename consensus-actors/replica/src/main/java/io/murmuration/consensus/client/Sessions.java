@@ -268,12 +268,12 @@ final class Sessions {
             ClientSession session = byId.get(id);
             Response opened = session == null ? null : session.opened;
             if (session != null && opened != null) {
-                SessionValidity clock = clock(session, answered.sentNanos);
+                SessionValidity clock = clock(session, answered.firstSentNanos);
                 if (clock.isValid(nowNanos)) {
                     activate(session, clock, opened, nowNanos);
                 }
             } else if (session != null) {
-                confirm(session, answered.sentNanos, nowNanos);
+                confirm(session, answered.firstSentNanos, nowNanos);
             }
         }
         for (long id : answer.unknown()) {

@@ -14,26 +14,37 @@ final class TimerWheel {
     private static final long SLOT_NANOS = 8_000_000;
 
     private final long startNanos;
-    private final CallQueue[] slots = new CallQueue[SLOTS];
+
+    /** Null where no timer was set since the slot's last turn. */
+    private final @Nullable CallQueue[] slots = new CallQueue[SLOTS];
+
     private long turned;
 
     TimerWheel(long nowNanos) {
         startNanos = nowNanos;
-        for (int slot = 0; slot < SLOTS; slot++) {
-            slots[slot] = new CallQueue();
-        }
     }
 
     /** Sets a call's timer to its {@link Call#wakeNanos}. */
     void set(Call call) {
         long slot = Math.max(turned, (call.wakeNanos - startNanos) / SLOT_NANOS);
-        slots[(int) (Math.min(slot, turned + SLOTS - 1) % SLOTS)].add(call.timer);
+        int index = indexOf(Math.min(slot, turned + SLOTS - 1));
+        CallQueue timers = slots[index];
+        if (timers == null) {
+            timers = new CallQueue();
+            slots[index] = timers;
+        }
+        timers.add(call.timer);
+    }
+
+    private static int indexOf(long slot) {
+        return (int) slot & (SLOTS - 1);
     }
 
     /** Returns how long no timer is due; one that is far ahead counts as due after a round. */
     long idleNanos(long nowNanos) {
         for (long slot = turned; slot < turned + SLOTS; slot++) {
-            if (!slots[(int) (slot % SLOTS)].isEmpty()) {
+            CallQueue timers = slots[indexOf(slot)];
+            if (timers != null && !timers.isEmpty()) {
                 return startNanos + slot * SLOT_NANOS - nowNanos;
             }
         }
@@ -49,7 +60,11 @@ final class TimerWheel {
         long rounds = Math.min(last - turned, SLOTS - 1);
         CallQueue seen = new CallQueue();
         for (long slot = last - rounds; slot <= last; slot++) {
-            seen.takeAll(slots[(int) (slot % SLOTS)]);
+            CallQueue timers = slots[indexOf(slot)];
+            if (timers != null) {
+                seen.takeAll(timers);
+                slots[indexOf(slot)] = null;
+            }
         }
         turned = last;
         for (@Nullable Call call = seen.first(); call != null; call = seen.first()) {

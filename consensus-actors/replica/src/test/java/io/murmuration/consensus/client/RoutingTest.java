@@ -13,6 +13,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.session.SessionState;
 import io.murmuration.consensus.wire.Handshake;
 import java.time.Duration;
 import java.util.List;
@@ -194,11 +195,105 @@ class RoutingTest {
     }
 
     @Test
-    void everyTryHasTheSameTimeoutWhileNoEndpointAnswers() {
+    void theTimeoutGrowsToFourTimesTheUsualWhileNoEndpointAnswers() {
+        long begun = rig.now;
         rig.core.query(ReadMode.LINEARIZABLE, ClientRig.BODY, rig.in(60_000), rig.now);
-        rig.pass(30_000);
+        rig.pass(17_000);
 
-        assertThat(rig.sent).hasSizeBetween(25, 31);
+        assertThat(rig.sent)
+                .extracting(one -> (one.atNanos() - begun) / 1_000_000_000 + one.endpoint())
+                .containsExactly("0a", "1b", "2c", "4a", "8b", "12c", "16a");
+    }
+
+    @Test
+    void aLeaderThatAReplicaHasNamedGetsTwiceTheTime() {
+        rig.answer("a", new Response.NotLeader(query(), 3, "c"));
+        rig.pass(1_990);
+        assertThat(rig.sent).hasSize(2);
+
+        rig.pass(20);
+
+        assertThat(rig.sent).hasSize(3);
+    }
+
+    @Test
+    void aSilentLeaderGetsNoMoreTimeIfAReplicaStillNamesIt() {
+        long call = query();
+        rig.pass(1_010);
+        rig.answer("b", new Response.NotLeader(call, 1, "a"));
+
+        rig.pass(1_010);
+
+        assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "b", "a", "c");
+    }
+
+    @Test
+    void aRedirectThatComesAfterItsTimeoutIsFollowed() {
+        long call = query();
+        rig.pass(1_010);
+
+        rig.answer("a", new Response.NotLeader(call, 3, "c"));
+
+        assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void aLeaderThatHasAnsweredLateGetsTheNextCall() {
+        query();
+        rig.pass(1_010);
+        rig.answerDone("a", rig.last().request());
+
+        query();
+
+        assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "b", "a");
+    }
+
+    @Test
+    void theSearchForANewLeaderBeginsAtAReplicaThatIsConnected() {
+        rig.settleOn("c");
+        long call = query();
+
+        rig.core.lost("c", false, "closed", rig.now);
+
+        assertThat(rig.last().endpoint()).isEqualTo("a");
+        assertThat(rig.last().request().id()).isEqualTo(call);
+    }
+
+    @Test
+    void aClientThatWasPausedReadsItsAnswerBeforeItLeavesTheLeader() {
+        rig.settleOn("a");
+        long call = query();
+        rig.sleep(2_000);
+        rig.pass(10);
+
+        rig.answerDone("a", rig.last().request());
+
+        assertThat(rig.done).containsKey(call);
+        assertThat(rig.sent).hasSize(1);
+    }
+
+    @Test
+    void aSessionLivesOnALeaderThatAnswersEachKeepAliveAfterItsTimeout() {
+        rig.core.openSession(10_000, rig.in(3_000), rig.now);
+        rig.answerDone("a", rig.last().request());
+
+        for (int answered = rig.sent.size(), step = 0; step < 600; step++) {
+            rig.pass(100);
+            for (;
+                    answered < rig.sent.size()
+                            && rig.in(-1_500) - rig.sent.get(answered).atNanos() >= 0;
+                    answered++) {
+                ClientRig.Sent one = rig.sent.get(answered);
+                if (one.endpoint().equals("a")) {
+                    rig.renew("a", (Request.KeepAlive) one.request());
+                } else {
+                    rig.answer(
+                            one.endpoint(), new Response.NotLeader(one.request().id(), 1, "a"));
+                }
+            }
+        }
+
+        assertThat(rig.states).startsWith(SessionState.CONNECTED).doesNotContain(SessionState.LOST);
     }
 
     @Test
