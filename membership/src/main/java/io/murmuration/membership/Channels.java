@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ final class Channels {
     /** The number of packets with half a message of another channel. */
     private static final int HALVES = 3;
 
+    private static final int FEW_MEMBERS = 32;
+
     /** The clocks start so much later, when the start of the node is over. */
     private static final Duration CLOCKS_DELAY = Duration.ofSeconds(5);
 
@@ -56,6 +59,7 @@ final class Channels {
     private final AtomicReferenceArray<@Nullable RunningChannel<?>> running =
             new AtomicReferenceArray<>(Kind.values().length);
     private final Map<Integer, Runnable> starters = new ConcurrentHashMap<>();
+    private final AtomicBoolean wakeIsPlanned = new AtomicBoolean();
     private final Halves halves = new Halves();
     private volatile @Nullable ActorRef<MembershipActor.Command> membership;
     private volatile boolean clocksPlanned;
@@ -246,6 +250,17 @@ final class Channels {
             system.scheduler()
                     .scheduleOnce(CLOCKS_DELAY, () -> startIfPossible(Kind.CLOCKS.number), OwnDispatcher.of(system));
         }
+        // A channel takes time for each member, so in a large cluster many events share a look.
+        int members = published.view().byName().size();
+        if (members <= FEW_MEMBERS) {
+            wakeAll();
+        } else if (!wakeIsPlanned.getAndSet(true)) {
+            system.scheduler().scheduleOnce(Duration.ofMillis(2L * members), this::wakeAll, OwnDispatcher.of(system));
+        }
+    }
+
+    private void wakeAll() {
+        wakeIsPlanned.set(false);
         for (int i = 0; i < running.length(); i++) {
             RunningChannel<?> channel = running.get(i);
             if (channel != null) {

@@ -42,6 +42,12 @@ final class Outbox<C> {
     /** A node that has been silent for so many ticks cannot be reached, whatever gossip says. */
     private static final int UNREACHABLE_TICKS = 20;
 
+    /**
+     * A suspected node that has no link and gets no messages is probed after so many ticks. Its
+     * slots usually move sooner, and a first contact is expensive for hundreds of nodes at once.
+     */
+    private static final int UNLINKED_TICKS = 20;
+
     private static final Loss NOT_CONFIRMED = Loss.unknown(
             Reason.UNAVAILABLE, "its node has failed, was cut off or has lost its session before it confirmed it");
     private static final Loss MOVING =
@@ -62,6 +68,9 @@ final class Outbox<C> {
 
         /** The number of messages that were admitted since the slot could last be reached. */
         int buffered;
+
+        /** For how long its place has been suspected. */
+        int suspectedTicks;
     }
 
     private final Region.Settings settings;
@@ -459,7 +468,10 @@ final class Outbox<C> {
         Set<String> needed = new LinkedHashSet<>();
         for (Route<C> route : routes) {
             String place = route.place;
-            if (place != null && (!route.lanes.isEmpty() || effects.isSuspected(place))) {
+            route.suspectedTicks = place != null && effects.isSuspected(place) ? route.suspectedTicks + 1 : 0;
+            if (place != null
+                    && (!route.lanes.isEmpty()
+                            || route.suspectedTicks > (peers.known(place) == null ? UNLINKED_TICKS : 0))) {
                 needed.add(place);
             }
         }

@@ -37,6 +37,7 @@ class RegionTest {
         final ArrayDeque<Runnable> mail = new ArrayDeque<>();
         final List<String> told = new ArrayList<>();
         boolean isMute;
+        boolean suspects;
         boolean othersAreAnswered;
         boolean isAskerOverdue;
         int replyBytes;
@@ -143,7 +144,7 @@ class RegionTest {
 
         @Override
         public boolean isSuspected(String at) {
-            return false;
+            return suspects;
         }
 
         @Override
@@ -204,6 +205,21 @@ class RegionTest {
         holder.work();
         holder.tick(1);
         assertThat(asker.told).filteredOn("reply"::equals).hasSize(200);
+    }
+
+    @Test
+    void aNodeWithoutMessagesContactsASuspectedHolderOnlyIfThatKeepsItsSlot() {
+        Node holder = new Node("a", ENTITIES);
+        Node idle = new Node("b", ENTITIES);
+        run(holder, 1, idle);
+        idle.suspects = true;
+
+        idle.tick(20);
+        assertThat(idle.region.answers("a")).isFalse();
+        assertThat(idle.region.unplacedSlots()).isOne();
+        idle.tick(1);
+
+        assertThat(idle.region.unplacedSlots()).isZero();
     }
 
     @Test

@@ -7,10 +7,13 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What workers need to know of the membership: the tags of this node, whether it has left, and
@@ -19,83 +22,93 @@ import java.util.stream.Collectors;
  */
 final class MemberWatch implements MembershipListener {
 
-    /** @param suspected the addresses of the actors of nodes that are not alive */
-    private record Known(Map<String, String> tags, boolean hasLeft, Set<String> suspected) {}
+    private record Own(Map<String, String> tags, boolean hasLeft) {}
 
     private final Membership membership;
     private final Runnable changed;
+
+    /** For each address of actors, whether its members are alive. A later one may use it again. */
+    private final Map<String, Map<String, Boolean>> byAddress = new HashMap<>();
+
+    private final Set<String> suspected = ConcurrentHashMap.newKeySet();
     private MembershipView view;
-    private volatile Known known;
+    private volatile Own own;
 
     MemberWatch(Membership membership, Runnable changed) {
         this.membership = membership;
         this.changed = changed;
         view = membership.view();
-        known = known(view);
+        own = own(view);
+        view.members().forEach(member -> replace(null, member));
     }
 
     @Override
     public synchronized void onSnapshot(MembershipView snapshot) {
-        look(snapshot);
+        Set<String> names = new HashSet<>(view.byName().keySet());
+        names.addAll(snapshot.byName().keySet());
+        look(snapshot, names);
     }
 
     @Override
     public synchronized void onEvent(MembershipEvent event) {
-        MembershipView next = view.apply(event);
-        // Only this node and members that are not alive matter, and most events are about others.
-        if (event instanceof MembershipEvent.MemberChanged change
-                && !change.member().name().equals(next.self())
-                && isUnsuspected(change.member())
-                && view.member(change.member().name())
-                        .map(before -> isUnsuspected(before) && hasSameAddress(before, change.member()))
-                        .orElse(true)) {
-            view = next;
+        if (event instanceof MembershipEvent.MemberChanged change) {
+            look(view.apply(event), Set.of(change.member().name()));
+        } else if (event instanceof MembershipEvent.MemberRemoved removed) {
+            look(view.apply(event), Set.of(removed.id().name()));
         } else {
-            look(next);
+            view = view.apply(event);
         }
     }
 
-    private boolean isUnsuspected(Member member) {
-        return member.state() == MemberState.ALIVE
-                && member.endpoint(Attributes.AKKA)
-                        .filter(known.suspected()::contains)
-                        .isEmpty();
-    }
-
-    private static boolean hasSameAddress(Member before, Member now) {
-        return before.endpoint(Attributes.AKKA).equals(now.endpoint(Attributes.AKKA));
-    }
-
-    private void look(MembershipView now) {
+    private void look(MembershipView now, Set<String> names) {
+        Own next = own(now);
+        boolean differs = !next.equals(own);
+        own = next;
+        for (String name : names) {
+            differs |= replace(view.byName().get(name), now.byName().get(name));
+        }
         view = now;
-        Known next = known(now);
-        if (!next.equals(known)) {
-            known = next;
+        if (differs) {
             changed.run();
         }
     }
 
-    private Known known(MembershipView now) {
-        Set<String> suspected = addresses(now, false);
-        // Another member may use the address now.
-        suspected.removeAll(addresses(now, true));
-        Optional<Member> self = now.member(membership.self().name());
-        return new Known(
-                self.map(Member::tags).orElse(membership.settings().tags()).values(),
-                self.filter(member -> member.state() == MemberState.LEFT).isPresent(),
-                suspected);
+    /** Returns whether a suspicion has begun or ended. */
+    private boolean replace(@Nullable Member before, @Nullable Member now) {
+        Optional<String> former = Optional.ofNullable(before).flatMap(member -> member.endpoint(Attributes.AKKA));
+        Optional<String> present = Optional.ofNullable(now).flatMap(member -> member.endpoint(Attributes.AKKA));
+        if (before != null) {
+            former.ifPresent(address -> membersAt(address).remove(before.name()));
+        }
+        if (now != null) {
+            present.ifPresent(address -> membersAt(address).put(now.name(), now.state() == MemberState.ALIVE));
+        }
+        boolean differs = former.map(this::judge).orElse(false);
+        return present.map(this::judge).orElse(false) || differs;
     }
 
-    private static Set<String> addresses(MembershipView view, boolean alive) {
-        return view.members().stream()
-                .filter(member -> (member.state() == MemberState.ALIVE) == alive)
-                .flatMap(member -> member.endpoint(Attributes.AKKA).stream())
-                .collect(Collectors.toSet());
+    private Map<String, Boolean> membersAt(String address) {
+        return byAddress.computeIfAbsent(address, first -> new HashMap<>());
+    }
+
+    private boolean judge(String address) {
+        Map<String, Boolean> members = membersAt(address);
+        if (members.isEmpty()) {
+            byAddress.remove(address);
+        }
+        return members.isEmpty() || members.containsValue(true) ? suspected.remove(address) : suspected.add(address);
+    }
+
+    private Own own(MembershipView now) {
+        Optional<Member> self = now.member(membership.self().name());
+        return new Own(
+                self.map(Member::tags).orElse(membership.settings().tags()).values(),
+                self.filter(member -> member.state() == MemberState.LEFT).isPresent());
     }
 
     /** Returns why this node may not run a worker; empty if it may. */
     String obstacle(WorkerSettings<?> settings) {
-        Known now = known;
+        Own now = own;
         if (now.hasLeft()) {
             return "this node has left the membership";
         }
@@ -104,7 +117,6 @@ final class MemberWatch implements MembershipListener {
 
     /** @param path of an actor, or the address of a node's actors */
     boolean isSuspected(String path) {
-        Set<String> suspected = known.suspected();
         return !suspected.isEmpty() && suspected.contains(Places.address(path));
     }
 }
