@@ -5,6 +5,7 @@ import io.murmuration.benchmarks.store.Home;
 import io.murmuration.benchmarks.store.ManyClients;
 import io.murmuration.benchmarks.store.ManyClients.Result;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,17 +36,20 @@ final class ClientsCommand implements Callable<Integer> {
     @Option(names = "--rounds", description = "Each has a new cluster (default: ${DEFAULT-VALUE}).")
     private int rounds = 5;
 
+    @Option(names = "--ttl", description = "Seconds that a session lasts without renewal (default: ${DEFAULT-VALUE}).")
+    private int ttl = 30;
+
     @Option(names = "--keys", description = "Use TLS.")
     private boolean keys;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (clients < 1 || rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "--clients and --rounds must be 1 or more");
+        if (clients < 1 || rounds < 1 || ttl < 1) {
+            throw new ParameterException(spec.commandLine(), "--clients, --rounds and --ttl must be 1 or more");
         }
         List<Result> results = new ArrayList<>();
         for (int round = 0; round < rounds; round++) {
-            results.add(ManyClients.measure(clients, keys, Home.told(), printing::say));
+            results.add(ManyClients.measure(clients, Duration.ofSeconds(ttl), keys, Home.told(), printing::say));
         }
         return printing.print(
                 "clients",

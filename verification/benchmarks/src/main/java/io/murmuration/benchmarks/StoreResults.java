@@ -27,7 +27,6 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
     private static final double TIMES_WRITES = 1.3;
     private static final double TIMES_READS = 1.5;
     private static final double TIMES_SECURED = 1.11;
-    private static final double FAILOVER_MILLIS = 150;
     private static final double WORST_FAILOVER_MILLIS = 300;
     /** Less than three servers of ZooKeeper take. */
     private static final double MEMORY_MIB = 900;
@@ -97,7 +96,8 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
         for (String name : names) {
             List<Double> values = values(name, part, ALL);
             if (!values.isEmpty()) {
-                Bound bound = Bound.atMost(part == Part.FAILOVER ? FAILOVER_MILLIS : MEMORY_MIB);
+                // The usual failover is judged by its ratio to the peers, since it depends on the machine.
+                Bound bound = part == Part.FAILOVER ? null : Bound.atMost(MEMORY_MIB);
                 figures.add(new Figure(name, label(part, ALL), Spread.of(values), name.equals(ours) ? bound : null));
                 if (part == Part.FAILOVER) {
                     Bound worst = name.equals(ours) || name.equals(Contenders.PLAIN)

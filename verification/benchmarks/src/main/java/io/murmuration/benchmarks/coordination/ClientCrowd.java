@@ -48,7 +48,6 @@ public final class ClientCrowd {
     private static final long TICK_NANOS = SECOND / 20;
     private static final long WRITE_NANOS = 5 * SECOND;
     private static final long PATIENCE_NANOS = 40 * SECOND;
-    private static final long TTL_MILLIS = 10_000;
     private static final int ADDED_PER_TICK = 12;
     private static final long STORE = GroupId.of("store");
 
@@ -56,6 +55,7 @@ public final class ClientCrowd {
     private final List<Client> clients = new ArrayList<>();
     private final String name;
     private final int count;
+    private final long ttlMillis;
     private final List<String> addresses;
     private final SocketSettings settings;
 
@@ -66,7 +66,8 @@ public final class ClientCrowd {
     private boolean writing = true;
     private int leader;
 
-    private ClientCrowd(String name, int count, List<String> addresses, SocketSettings settings) {
+    private ClientCrowd(String name, int count, long ttlMillis, List<String> addresses, SocketSettings settings) {
+        this.ttlMillis = ttlMillis;
         this.settings = settings;
         this.name = name;
         this.count = count;
@@ -74,15 +75,16 @@ public final class ClientCrowd {
         tickNanos = new long[count];
     }
 
-    /** Takes a name, the number of clients, a key file or nothing, and the addresses. */
+    /** Takes a name, the number of clients, a key file or nothing, a TTL in ms, and the addresses. */
     public static void main(String[] arguments) throws IOException {
         SocketSettings settings = SocketSettings.loopback("default", "client").toAnyCluster();
         if (!arguments[2].isEmpty()) {
             LiveKeys keys = LiveKeys.of(Keys.parse(Files.readString(Path.of(arguments[2]))));
             settings = settings.encryptedBy(new SocketSettings.Encryption(keys, false));
         }
-        List<String> addresses = List.of(arguments).subList(3, arguments.length);
-        ClientCrowd crowd = new ClientCrowd(arguments[0], Integer.parseInt(arguments[1]), addresses, settings);
+        List<String> addresses = List.of(arguments).subList(4, arguments.length);
+        ClientCrowd crowd = new ClientCrowd(
+                arguments[0], Integer.parseInt(arguments[1]), Long.parseLong(arguments[3]), addresses, settings);
         crowd.loop.execute(crowd::tick);
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String command = commands.readLine(); command != null; command = commands.readLine()) {
@@ -168,7 +170,7 @@ public final class ClientCrowd {
             core = new ClientCore(
                     ClientSettings.DEFAULT, this, ThreadLocalRandom.current().nextLong(), now);
             core.endpoints(addresses, now);
-            session = core.openSession(TTL_MILLIS, now + PATIENCE_NANOS, now).session();
+            session = core.openSession(ttlMillis, now + PATIENCE_NANOS, now).session();
             watch = core.watch(WatchSpec.of(KeyRange.single(key)), now);
         }
 

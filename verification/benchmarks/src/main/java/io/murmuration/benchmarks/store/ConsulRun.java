@@ -183,7 +183,8 @@ public final class ConsulRun {
         double seconds = (System.nanoTime() - begun) / 1e9;
         String of = ", " + size + " instances, " + inFlight + " in flight";
         add(Kind.RATE, "answers/s" + of, server, nanos.size() / seconds);
-        add(Kind.TIME, "p50 ms" + of, server, millis(nanos, 0.5));
+        // Under load, a server gets a low median by letting some clients wait, which the p99 shows.
+        add(inFlight == 1 ? Kind.TIME : Kind.OTHER, "p50 ms" + of, server, millis(nanos, 0.5));
         add(Kind.TIME, "p99 ms" + of, server, millis(nanos, 0.99));
     }
 

@@ -31,7 +31,6 @@ public final class ManyClients {
     /** A client can have a connection with each node, and a process has a limit of open files. */
     private static final int PER_PROCESS = 5_000;
 
-    /** Longer than the TTL of the sessions. */
     private static final long SETTLING_SECONDS = 15;
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -40,12 +39,15 @@ public final class ManyClients {
 
     private final String keys;
 
-    private ManyClients(String keys) {
+    private final Duration ttl;
+
+    private ManyClients(String keys, Duration ttl) {
+        this.ttl = ttl;
         this.keys = keys;
     }
 
     /** Measures once, with a new cluster. */
-    public static Result measure(int clients, boolean withKeys, Home home, Consumer<String> progress)
+    public static Result measure(int clients, Duration ttl, boolean withKeys, Home home, Consumer<String> progress)
             throws IOException, InterruptedException {
         Path folder = home.freshWork("clients");
         Murmuration product = withKeys ? new Murmuration(home).withKeys() : new Murmuration(home);
@@ -56,7 +58,7 @@ public final class ManyClients {
                 nodes.add(children.start(product.server(site, node), site.folder(node), false));
             }
             ManyClients run =
-                    new ManyClients(withKeys ? product.keys(site, "client").toString() : "");
+                    new ManyClients(withKeys ? product.keys(site, "client").toString() : "", ttl);
             // One client waits for the cluster, so that the others find it running.
             run.start(1, home, site, children);
             run.writeAll(folder);
@@ -75,7 +77,7 @@ public final class ManyClients {
         List<String> command = new ArrayList<>(home.ownJvm(
                 List.of("-Xmx1g", "-Xmn200m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                 "io.murmuration.benchmarks.coordination.ClientCrowd"));
-        command.addAll(List.of(name, Integer.toString(clients), keys));
+        command.addAll(List.of(name, Integer.toString(clients), keys, Long.toString(ttl.toMillis())));
         command.addAll(site.addresses());
         crowds.add(new ClientProcess(children.start(command, site.folder().resolve(name), true)));
     }
@@ -93,7 +95,8 @@ public final class ManyClients {
         killed.destroyForcibly().waitFor();
         double stuck = askAll("write").get(0);
         double seconds = (System.nanoTime() - killedNanos) / 1e9;
-        TimeUnit.SECONDS.sleep(SETTLING_SECONDS);
+        // Each session that was not renewed has ended by then.
+        TimeUnit.NANOSECONDS.sleep(killedNanos + ttl.plusSeconds(5).toNanos() - System.nanoTime());
         List<Double> end = askAll("end");
         return new Result(
                 seconds,
