@@ -268,8 +268,8 @@ abstract sealed class Call {
 
         private final Collection<ClientSession> sessions;
 
-        KeepAlive(Collection<ClientSession> sessions) {
-            super(0, Route.LEADER, 0);
+        KeepAlive(long id, Collection<ClientSession> sessions) {
+            super(id, Route.LEADER, 0);
             this.sessions = sessions;
             endless = true;
         }

@@ -483,7 +483,8 @@ final class RequestRetrier {
             call.redirected = false;
             sendOrWait(call, nowNanos);
         } else if (nowNanos - call.wakeNanos > settings.attemptNanos() / 4 && call.extensions++ < MAX_EXTENSIONS) {
-            // This process was busy or paused, and may not have sent the request or read the response.
+            // This process was busy or paused, and may not have sent the request or read the
+            // response.
             awaitResponse(call, silent, nowNanos);
         } else {
             timedOut(call, silent, nowNanos);

@@ -483,7 +483,7 @@ final class Sessions {
 
     private void sendKeepAlive(long nowNanos) {
         if (keepAlive == null) {
-            Call.KeepAlive started = new Call.KeepAlive(all);
+            Call.KeepAlive started = new Call.KeepAlive(requestRetrier.nextId(), all);
             keepAlive = started;
             requestRetrier.add(started);
             requestRetrier.sendOrWait(started, nowNanos);

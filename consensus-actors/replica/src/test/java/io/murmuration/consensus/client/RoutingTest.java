@@ -273,6 +273,23 @@ class RoutingTest {
     }
 
     @Test
+    void aSecondAnswerToAKeepAliveDoesNotCountForTheNextOne() {
+        rig.core.openSession(10_000, rig.in(3_000), rig.now);
+        rig.answerDone("a", rig.last().request());
+        rig.pass(3_500);
+        Request.KeepAlive first = (Request.KeepAlive) rig.last().request();
+        rig.renew("a", first);
+        long validUntil = rig.core.validUntil(first.sessions()[0]);
+        int sent = rig.sent.size();
+        rig.pass(3_500);
+        assertThat(rig.sent).hasSizeGreaterThan(sent);
+
+        rig.renew("a", first);
+
+        assertThat(rig.core.validUntil(first.sessions()[0])).isEqualTo(validUntil);
+    }
+
+    @Test
     void aSessionLivesOnALeaderThatAnswersEachKeepAliveAfterItsTimeout() {
         rig.core.openSession(10_000, rig.in(3_000), rig.now);
         rig.answerDone("a", rig.last().request());
