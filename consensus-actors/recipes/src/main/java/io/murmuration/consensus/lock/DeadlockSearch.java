@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most requests in a queue wait for the same holders, so the search passes over them. It follows
  * only those for several locks, and the first writer before a reader that could share the lock.
- * In a tree, each waiter may have other blockers, so it follows all.
+ * In a tree, it follows two waiters for each path and mode.
  */
 final class DeadlockSearch {
 

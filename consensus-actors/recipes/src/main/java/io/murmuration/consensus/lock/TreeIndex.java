@@ -231,8 +231,8 @@ final class TreeIndex {
         return Objects.requireNonNull(requests.get(ticket));
     }
 
-    private SortedSet<Mark> waiting(TreeSpot spot, long from, long before) {
-        return marks.subSet(new Mark(spot, true, from), new Mark(spot, true, Math.max(from, before)));
+    private NavigableSet<Mark> waiting(TreeSpot spot, long from, long before) {
+        return marks.subSet(new Mark(spot, true, from), true, new Mark(spot, true, Math.max(from, before)), false);
     }
 
     /** Returns the requests that hold a spot, by ticket. */
@@ -240,9 +240,9 @@ final class TreeIndex {
         return requestsOf(marks.subSet(new Mark(spot, false, 0), new Mark(spot, true, 0)));
     }
 
-    /** Returns the requests that wait for a spot, between two tickets. */
+    /** Returns the requests that wait for a spot, between two tickets, the newest first. */
     Iterable<LockEntry> waiters(TreeSpot spot, long from, long before) {
-        return requestsOf(waiting(spot, from, before));
+        return requestsOf(waiting(spot, from, before).descendingSet());
     }
 
     /** Unlike a stream of a part of a set, this does not count the part first. */

@@ -36,17 +36,42 @@ final class TreeWalk {
             Seen seen = spots.computeIfAbsent(spot, none -> new Seen());
             Iterable<LockEntry> known = isNew ? trees.holders(spot) : seen.left;
             seen.left = new ArrayList<>();
-            for (Iterable<LockEntry> others : List.of(known, trees.waiters(spot, seen.before, place))) {
-                for (LockEntry other : others) {
-                    if (!mayGoOn.getAsBoolean()) {
-                        return blockers;
-                    }
-                    boolean blocks = !other.hasOwnerOf(waiter) && (other.isHeld() || other.ticket() < place);
-                    (blocks ? blockers : seen.left).add(other);
+            for (LockEntry other : known) {
+                if (!mayGoOn.getAsBoolean()) {
+                    return blockers;
                 }
+                (blocks(other, waiter) ? blockers : seen.left).add(other);
             }
+            addWaiters(spot, seen, waiter, blockers);
             seen.before = Math.max(seen.before, place);
         }
         return blockers;
+    }
+
+    private static boolean blocks(LockEntry other, LockEntry waiter) {
+        return !other.hasOwnerOf(waiter) && (other.isHeld() || other.ticket() < TreeIndex.place(waiter));
+    }
+
+    /**
+     * The waiters for one path and mode wait at the same spots, and the newer ones for all that the
+     * older ones do, apart from their own locks. So two of different owners stand for all before
+     * them. Waiters with an intent have different paths.
+     */
+    private void addWaiters(TreeSpot spot, Seen seen, LockEntry waiter, List<LockEntry> blockers) {
+        boolean hasOnePath = spot.mode() == TreeMode.READ || spot.mode() == TreeMode.WRITE;
+        LockEntry newest = null;
+        for (LockEntry other : trees.waiters(spot, seen.before, TreeIndex.place(waiter))) {
+            if (!mayGoOn.getAsBoolean()) {
+                return;
+            }
+            boolean blocks = blocks(other, waiter);
+            (blocks ? blockers : seen.left).add(other);
+            if (hasOnePath && blocks && TreeIndex.place(other) == other.ticket()) {
+                if (newest != null && !newest.hasOwnerOf(other)) {
+                    return;
+                }
+                newest = other;
+            }
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.murmuration.consensus.api.Release;
 import io.murmuration.consensus.barrier.BarrierCommand;
 import io.murmuration.consensus.barrier.BarrierMessages;
 import io.murmuration.consensus.barrier.PartyState;
+import io.murmuration.consensus.lock.DeadlockQuery;
 import io.murmuration.consensus.lock.LockMessages;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -42,6 +43,27 @@ class ManyWaitersTest {
             for (int i = 0; i < writers; i++) {
                 Release release = new Release(space, "a/b", 1, Bytes.of("o" + i), 0);
                 LockMessages.decode(apply(store, LockMessages.encode(release)));
+            }
+            return store.effort();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachWriterAsksForADeadlock(boolean inTree) {
+        assertNoFasterGrowth(writers -> {
+            Store store = new Store(session -> true);
+            for (int i = 0; i < writers; i++) {
+                Bytes owner = Bytes.of("o" + i);
+                apply(store, LockMessages.encode(Acquire.all(List.of("order/" + i), 1, owner)));
+                Acquire request = inTree
+                        ? Acquire.tree("a/b", LockMode.EXCLUSIVE, 1, owner)
+                        : Acquire.all(List.of("a/b"), 1, owner);
+                apply(store, LockMessages.encode(request));
+                byte[] query = new DeadlockQuery(1, owner, 0, Long.MAX_VALUE, List.of()).encode();
+                assertThat(DeadlockQuery.decode(store.query(ByteBuffer.wrap(query)))
+                                .deadlocks())
+                        .isEmpty();
             }
             return store.effort();
         });

@@ -11,6 +11,7 @@ import io.murmuration.consensus.lock.Deadlock;
 import io.murmuration.consensus.lock.DeadlockQuery;
 import io.murmuration.consensus.lock.OwnerId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,7 +44,18 @@ public final class DeadlockCheck {
     private static final Set<Reason> PASSING =
             Set.of(Reason.NO_QUORUM, Reason.DEADLINE, Reason.OVERLOADED, Reason.NOT_LEADER);
 
+    /** All reads of the leader wait behind the searches that are under way, so these are few. */
+    private static final int AT_ONCE = 2;
+
+    /** With so many searches due, one is left out that could only log its deadlock. */
+    private static final int MAX_SUBMITTED = 10_000;
+
+    /** @param repeats whether it is tried again after a failure that passes */
+    private record Search(DeadlockQuery query, BooleanSupplier isWanted, boolean repeats, Consumer<Deadlock> then) {}
+
     private final RecipeClient client;
+    private final ArrayDeque<Search> due = new ArrayDeque<>();
+    private int searching;
     private final Map<OwnerId, Owner> owners = new HashMap<>();
 
     /** The requests of an owner; kept while it has any. */
@@ -173,7 +185,12 @@ public final class DeadlockCheck {
                     ticket,
                     ticket,
                     listed(request).toList());
-            client.runAfter(DELAY, () -> ask(query, () -> false, DeadlockCheck::log));
+            client.runAfter(DELAY, () -> {
+                if (due.size() < MAX_SUBMITTED) {
+                    due.add(new Search(query, () -> true, false, DeadlockCheck::log));
+                    askNext();
+                }
+            });
         }
     }
 
@@ -198,19 +215,31 @@ public final class DeadlockCheck {
         return new DeadlockQuery(first.request().session(), first.request().owner(), ticket, revision, own);
     }
 
-    /** @param repeats says whether a query that failed is still of use */
-    private void ask(DeadlockQuery query, BooleanSupplier repeats, Consumer<Deadlock> then) {
-        find(client.groupClient(), query).whenComplete((found, failure) -> {
-            if (failure == null) {
-                found.ifPresent(deadlock -> client.run(() -> then.accept(deadlock)));
-            } else if (PASSING.contains(GroupClient.reasonOf(failure).reason())) {
-                client.runAfter(DELAY, () -> {
-                    if (repeats.getAsBoolean()) {
-                        ask(query, repeats, then);
-                    }
-                });
+    private void ask(DeadlockQuery query, BooleanSupplier isWanted, Consumer<Deadlock> then) {
+        due.add(new Search(query, isWanted, true, then));
+        askNext();
+    }
+
+    private void askNext() {
+        while (searching < AT_ONCE && !due.isEmpty()) {
+            Search search = due.remove();
+            if (search.isWanted().getAsBoolean()) {
+                searching++;
+                find(client.groupClient(), search.query())
+                        .whenComplete((found, failure) -> client.run(() -> ended(search, found, failure)));
             }
-        });
+        }
+    }
+
+    private void ended(Search search, Optional<Deadlock> found, @Nullable Throwable failure) {
+        searching--;
+        askNext();
+        if (failure == null) {
+            found.ifPresent(search.then());
+        } else if (search.repeats()
+                && PASSING.contains(GroupClient.reasonOf(failure).reason())) {
+            client.runAfter(DELAY, () -> ask(search.query(), search.isWanted(), search.then()));
+        }
     }
 
     /** Asks again for the names of other locks, if the circle has any. The user may be refused. */
