@@ -161,6 +161,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         } else if (request instanceof Request.OpenWatch open) {
             watches.open(origin, open);
         } else if (request instanceof Request.AckWatch ack) {
+            askForBatch(ack.awaited());
             watches.ack(origin, ack);
         } else if (request instanceof Request.CancelWatch cancel) {
             watches.cancel(origin, cancel);
@@ -196,13 +197,20 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         }
     }
 
-    /** A learner that gets batches asks for the next one, since a client waits. */
     private void takeAtLeast(long origin, Request.Query query, ReadMode.AtLeast mode, long arrivedNanos) {
-        if (context.state.machine().version() < mode.revision()
+        askForBatch(mode.revision());
+        localReads.takeAtLeast(origin, query, mode, arrivedNanos);
+    }
+
+    /**
+     * A learner that gets batches asks for the next one, if a client waits for a later revision.
+     */
+    private void askForBatch(long awaited) {
+        if (awaited > 0
+                && context.state.machine().version() < awaited
                 && context.raft().getsBatches()) {
             reads.probe();
         }
-        localReads.takeAtLeast(origin, query, mode, arrivedNanos);
     }
 
     private void takeStale(long origin, Request.Query query, ReadMode.Stale mode, boolean itsTurn) {

@@ -192,6 +192,18 @@ public final class LocalTree implements Extension {
         return Objects.requireNonNull(replica).status();
     }
 
+    /**
+     * Returns whether the replica is one of so many learners that it has to ask for its entries.
+     */
+    public boolean getsBatches() {
+        return replica != null && replica.raft().getsBatches();
+    }
+
+    /** Returns the revision that the replica has applied. */
+    public long revision() {
+        return store == null ? 0 : store.revision();
+    }
+
     /** Returns how many messages of Raft the replica has sent and received. */
     public long messages() {
         return Objects.requireNonNull(replica).raft().counters().messages();

@@ -95,11 +95,7 @@ public final class Server implements ZnodeListener {
         connections = new Connections(effects, settings.bufferBytes(), random);
         watches = new Watches(connections, settings.watchBytes());
         reads = new Reads(connections, watches, replica::effort, settings.bufferBytes() / 4);
-        writes = new Writes(
-                effects,
-                connections,
-                settings.bufferBytes() / 4,
-                () -> replica.status().level());
+        writes = new Writes(effects, connections, settings.bufferBytes() / 4, replica);
         sessions = new Sessions(effects, connections, settings, random);
     }
 

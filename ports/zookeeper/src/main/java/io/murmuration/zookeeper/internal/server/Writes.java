@@ -1,10 +1,15 @@
 package io.murmuration.zookeeper.internal.server;
 
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.client.Order;
+import io.murmuration.consensus.internal.node.LocalTree;
 import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.consensus.znode.ZnodeCodec;
 import io.murmuration.consensus.znode.ZnodeError;
 import io.murmuration.consensus.znode.ZnodeListener;
@@ -18,12 +23,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Set;
-import java.util.function.IntSupplier;
 
 /**
  * Sends the writes of each connection to the store as one {@link Order}, and answers each when this
  * node's replica applies it. So answers and events leave in the order of the log. The response of
- * the leader matters only if it is a refusal.
+ * the leader matters only if it is a refusal, or if the replica has to ask for the entry.
  */
 final class Writes {
 
@@ -37,6 +41,8 @@ final class Writes {
 
     /** The heap that a write takes here and in the client, without its command. */
     private static final int WRITE_BYTES = 400;
+
+    private static final byte[] ANY_READ = StoreCodec.encode(Op.Range.of(Bytes.of("/")));
 
     /** A write that is not answered yet. */
     static final class Write {
@@ -62,15 +68,14 @@ final class Writes {
     private final Server.Effects effects;
     private final Connections connections;
     private final long maxBytesOfAll;
-    private final IntSupplier level;
+    private final LocalTree replica;
     private final Set<Connection> waitingForRoom = new LinkedHashSet<>();
     private final LongSummaryStatistics millis = new LongSummaryStatistics();
     private int count;
     private long bytes;
 
-    /** @param level returns the feature level of the store */
-    Writes(Server.Effects effects, Connections connections, long maxBytesOfAll, IntSupplier level) {
-        this.level = level;
+    Writes(Server.Effects effects, Connections connections, long maxBytesOfAll, LocalTree replica) {
+        this.replica = replica;
         this.effects = effects;
         this.connections = connections;
         this.maxBytesOfAll = maxBytesOfAll;
@@ -118,7 +123,7 @@ final class Writes {
 
     /** The leader would refuse the whole command, which closes the connection. */
     private ZnodeOp withinLevel(ZnodeOp op, Connection connection) {
-        if (!ZnodePaths.isLong(op.path()) || level.getAsInt() >= FeatureLevel.TREE_LIMITS) {
+        if (!ZnodePaths.isLong(op.path()) || replica.status().level() >= FeatureLevel.TREE_LIMITS) {
             return op;
         }
         connections.refused(connection, Refusal.LONG_PATH, "");
@@ -140,10 +145,19 @@ final class Writes {
             effects.call(
                     (core, deadline, now) -> core.command(order, command, deadline, now),
                     Duration.ofMillis(connection.timeoutMillis),
-                    null,
+                    replica.getsBatches() ? done -> askForBatch(write, attempt) : null,
                     why -> failed(connection, write, attempt, why));
         }
         connection.isCareful &= connection.writes() > 0;
+    }
+
+    /** A read that waits for the next revision makes the replica ask the leader for its batch. */
+    private void askForBatch(Write write, int attempt) {
+        if (write.attempt == attempt) {
+            ReadMode next = new ReadMode.AtLeast(replica.revision() + 1);
+            effects.call(
+                    (core, deadline, now) -> core.query(next, ANY_READ, deadline, now), Server.TICK, null, late -> {});
+        }
     }
 
     /**
