@@ -86,6 +86,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <micrometer.version>1.15.12</micrometer.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <bouncycastle.version>1.87</bouncycastle.version>

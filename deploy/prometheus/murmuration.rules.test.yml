@@ -350,7 +350,21 @@ tests:
       - {series: 'murmuration_entity_type_refused{job="differs",instance="a",type="cart"}', values: '1x20'}
       - {series: 'murmuration_entity_messages_dropped_total{job="bad",instance="a",type="cart"}', values: '0x5 7x15'}
       - {series: 'murmuration_entity_messages_dropped_total{job="earlier",instance="a",type="cart"}', values: '7x20'}
+      - {series: 'murmuration_entity_stored_late_seconds{job="bad",instance="a",type="cart"}', values: '0+60x20'}
+      - {series: 'murmuration_entity_stored_late_seconds{job="busy",instance="a",type="cart"}', values: '20x20'}
+      - {series: 'murmuration_entity_stored_set_aside_total{job="bad",instance="a",type="order"}', values: '0x5 1x15'}
     alert_rule_test:
+      - eval_time: 10m
+        alertname: MurmurationStoredMessagesStall
+        exp_alerts:
+          - exp_labels: {job: bad, type: cart, severity: warning}
+            exp_annotations:
+              summary: Stored messages for the entities cart of bad are late or were set aside
+              description: The log of their node says why.
+          - exp_labels: {job: bad, type: order, severity: warning}
+            exp_annotations:
+              summary: Stored messages for the entities order of bad are late or were set aside
+              description: The log of their node says why.
       - eval_time: 10m
         alertname: MurmurationSlotsUnplaced
         exp_alerts:

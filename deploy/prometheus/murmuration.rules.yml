@@ -84,6 +84,14 @@ groups:
           summary: "Messages to the entities {{ $labels.type }} of {{ $labels.job }} were dropped"
           description: "The log of the node that dropped them says why."
 
+      - alert: MurmurationStoredMessagesStall
+        expr: max by (job, type) (murmuration_entity_stored_late_seconds > 300 or increase(murmuration_entity_stored_set_aside_total[10m]) > 0)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Stored messages for the entities {{ $labels.type }} of {{ $labels.job }} are late or were set aside"
+          description: "The log of their node says why."
+
       - alert: MurmurationLeaderChanges
         expr: max by (job, group) (increase(murmuration_group_leader_changes_total[15m])) >= 4
         for: 5m

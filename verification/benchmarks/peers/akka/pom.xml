@@ -19,5 +19,9 @@
       <groupId>com.typesafe.akka</groupId><artifactId>akka-cluster-sharding-typed_${scala.binary}</artifactId><version>${akka.version}</version>
       <exclusions><exclusion><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-typed_${scala.binary}</artifactId></dependency>
+    <dependency><groupId>com.typesafe.akka</groupId><artifactId>akka-persistence-query_${scala.binary}</artifactId><version>${akka.version}</version></dependency>
+    <dependency><groupId>com.lightbend.akka</groupId><artifactId>akka-persistence-jdbc_${scala.binary}</artifactId><version>5.2.1</version></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
   </dependencies>
 </project>

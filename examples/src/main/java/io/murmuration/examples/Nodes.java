@@ -1,8 +1,10 @@
 package io.murmuration.examples;
 
 import io.murmuration.consensus.Murmuration;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,20 +20,30 @@ public final class Nodes implements AutoCloseable {
 
     private final List<Murmuration> running = new ArrayList<>();
 
+    private final Map<String, Object> store;
+
+    /** The first three nodes found the cluster. A real node has a data-dir in place of memory. */
+    public Nodes() {
+        this(Map.of("murmuration.consensus.expect", 3, "murmuration.consensus.storage", "memory"));
+    }
+
+    private Nodes(Map<String, Object> store) {
+        this.store = store;
+    }
+
+    /** Returns transient instances. Their store outlives them in this folder. */
+    public static Nodes transientWith(Path arbiter) {
+        return new Nodes(Map.of(
+                "murmuration.consensus.transient", "on", "murmuration.consensus.arbiter.url", arbiter.toString()));
+    }
+
     /** Starts a node, which finds all others through the address of one of them. */
     public Murmuration start(String name) {
-        String seed = running.isEmpty() ? "" : addressOf(running.get(0));
-        Murmuration node = Murmuration.start(Map.of(
-                "murmuration.membership.name",
-                name,
-                "murmuration.membership.bind.port",
-                0, // any free port
-                "murmuration.membership.seeds",
-                seed,
-                "murmuration.consensus.expect",
-                3, // the first three nodes found the cluster
-                "murmuration.consensus.storage",
-                "memory")); // a real node has a data-dir
+        Map<String, Object> settings = new HashMap<>(store);
+        settings.put("murmuration.membership.name", name);
+        settings.put("murmuration.membership.bind.port", 0); // any free port
+        settings.put("murmuration.membership.seeds", running.isEmpty() ? "" : addressOf(running.get(0)));
+        Murmuration node = Murmuration.start(settings);
         running.add(node);
         return node;
     }

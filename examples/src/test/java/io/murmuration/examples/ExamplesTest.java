@@ -106,6 +106,20 @@ class ExamplesTest {
     }
 
     @Test
+    void anUnpaidOrderExpiresAfterAllInstancesHaveStopped() throws Exception {
+        assertThat(run("shop"))
+                .containsExactly(
+                        "ann's order is RESERVED",
+                        "ann's order is PAID",
+                        "bob's order is RESERVED",
+                        "free books: 3",
+                        "all instances have stopped",
+                        "ann's order is PAID",
+                        "bob's order is CANCELLED",
+                        "free books: 4");
+    }
+
+    @Test
     void theSpringApplicationLeadsAndLocks() throws Exception {
         assertThat(run("spring"))
                 .contains("one book is sold under a lock")

@@ -1,5 +1,7 @@
 package io.murmuration.consensus;
 
+import java.time.Duration;
+
 /**
  * The entities of one type on this node, as they were up to half a second ago.
  *
@@ -14,6 +16,8 @@ package io.murmuration.consensus;
  * @param dropped messages of this node since it started
  * @param refusal why this node may neither run nor reach the entities; empty if it may
  * @param unknown messages of this node since it started, which may have been handled or not
+ * @param setAside reminders and stored messages that this node has given up since it started
+ * @param late for how long the oldest reminder or stored message of its slots has been due
  */
 public record EntityStats(
         String name,
@@ -25,9 +29,11 @@ public record EntityStats(
         int waiting,
         long dropped,
         String refusal,
-        long unknown) {
+        long unknown,
+        long setAside,
+        Duration late) {
 
-    /** Makes figures without unknown messages. */
+    /** Makes figures without unknown and stored messages. */
     public EntityStats(
             String name,
             int slots,
@@ -38,6 +44,6 @@ public record EntityStats(
             int waiting,
             long dropped,
             String refusal) {
-        this(name, slots, slotsHere, slotsUnplaced, active, started, waiting, dropped, refusal, 0);
+        this(name, slots, slotsHere, slotsUnplaced, active, started, waiting, dropped, refusal, 0, 0, Duration.ZERO);
     }
 }

@@ -2,14 +2,18 @@ package io.murmuration.consensus;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.internal.worker.Durability;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.internal.worker.WorkerSettings;
 import io.murmuration.consensus.internal.worker.WorkerType;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes actors of which each id has one, such as a cart for each customer. See {@link
@@ -25,14 +29,31 @@ public final class EntityType<M> {
     private static final int MAX_ACTIVE = 100_000;
     private static final int BUFFER = 100_000;
 
-    private record Kind<M>(String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {}
+    private record Kind<M>(
+            String name,
+            Class<M> type,
+            int slots,
+            Function<EntityContext, Behavior<M>> behavior,
+            @Nullable Durability<M, ?> durability) {
+
+        Kind {
+            WorkerNames.check(name);
+            ShardedWorker.checkSlots(slots);
+        }
+    }
 
     private final Kind<M> kind;
     private final WorkerSettings<M> settings;
     private final Duration idleTimeout;
     private final int maxActive;
+    private final long quotaBytes;
 
-    private EntityType(Kind<M> kind, WorkerSettings<M> settings, Duration idleTimeout, int maxActive) {
+    private EntityType(Kind<M> kind) {
+        this(kind, WorkerSettings.<M>usual(kind.type().getName()).withBuffer(BUFFER), IDLE, MAX_ACTIVE, 0);
+    }
+
+    private EntityType(Kind<M> kind, WorkerSettings<M> settings, Duration idleTimeout, int maxActive, long quotaBytes) {
+        this.quotaBytes = quotaBytes;
         this.kind = kind;
         this.settings = settings;
         this.idleTimeout = idleTimeout;
@@ -50,12 +71,38 @@ public final class EntityType<M> {
      */
     public static <M> EntityType<M> of(
             String name, Class<M> type, int slots, Function<EntityContext, Behavior<M>> behavior) {
-        Kind<M> kind = new Kind<>(WorkerNames.check(name), type, ShardedWorker.checkSlots(slots), behavior);
-        return new EntityType<>(kind, WorkerSettings.<M>usual(type.getName()).withBuffer(BUFFER), IDLE, MAX_ACTIVE);
+        return new EntityType<>(new Kind<>(name, type, slots, behavior, null));
+    }
+
+    /**
+     * Returns a type of entities whose states are in the store. Each answer of such an entity
+     * reflects all saves that were acknowledged before its command was sent. The first three
+     * parameters are those of {@link #of}.
+     *
+     * @param state its objects are written as JSON, by their fields
+     * @param empty makes the state of an entity that has saved none
+     */
+    @SuppressWarnings("ParameterNumber") // those of the other factory, and the state
+    public static <M, S> EntityType<M> durable(
+            String name, Class<M> type, int slots, Class<S> state, Supplier<S> empty, DurableHandler<M, S> handler) {
+        Durability<M, S> durability = new Durability<>(state, empty, handler);
+        return new EntityType<>(new Kind<>(name, type, slots, entity -> Behaviors.stopped(), durability));
+    }
+
+    /**
+     * Limits the states, reminders and stored messages of this type together, in bytes as the store
+     * counts them. The default is a quarter of the store's quota. The effects of reminders and
+     * stored messages may exceed it by an eighth, so that a backlog has room to be handled.
+     */
+    public EntityType<M> withQuota(long bytes) {
+        if (bytes < 1) {
+            throw new IllegalArgumentException("the quota of entities must be 1 byte or more, not " + bytes);
+        }
+        return new EntityType<>(kind, settings, idleTimeout, maxActive, bytes);
     }
 
     private EntityType<M> with(WorkerSettings<M> changed) {
-        return new EntityType<>(kind, changed, idleTimeout, maxActive);
+        return new EntityType<>(kind, changed, idleTimeout, maxActive, quotaBytes);
     }
 
     /**
@@ -66,7 +113,7 @@ public final class EntityType<M> {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the idle timeout must be positive, not " + timeout);
         }
-        return new EntityType<>(kind, settings, Timing.bounded(timeout), maxActive);
+        return new EntityType<>(kind, settings, Timing.bounded(timeout), maxActive, quotaBytes);
     }
 
     /**
@@ -78,7 +125,7 @@ public final class EntityType<M> {
         if (entities < 1) {
             throw new IllegalArgumentException("a node must be allowed 1 entity or more, not " + entities);
         }
-        return new EntityType<>(kind, settings, idleTimeout, entities);
+        return new EntityType<>(kind, settings, idleTimeout, entities, quotaBytes);
     }
 
     /**
@@ -101,6 +148,9 @@ public final class EntityType<M> {
      *     time for all its entities, and half of it for the messages that wait for them
      */
     public EntityType<M> withStopMessage(M message, Duration deadline) {
+        if (kind.durability() != null) {
+            throw new IllegalStateException("a durable entity needs no stop message: it finishes its save by itself");
+        }
         return with(settings.withStopMessage(message, deadline));
     }
 
@@ -151,6 +201,8 @@ public final class EntityType<M> {
                 kind.behavior(),
                 settings,
                 idleTimeout,
-                maxActive);
+                maxActive,
+                quotaBytes,
+                kind.durability());
     }
 }

@@ -3,6 +3,7 @@ package io.murmuration.consensus;
 import akka.actor.typed.ActorRef;
 import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.durable.EntityKeys;
 import java.util.List;
 
 /** Proxies of a worker's slots on this node. Thread-safe. */
@@ -28,7 +29,7 @@ public final class Shards<M> {
 
     @InternalApi
     public static int slotOf(Bytes key, int slots) {
-        return (int) Math.floorMod(key.fingerprint(), (long) slots);
+        return EntityKeys.slotOf(key, slots);
     }
 
     /** Returns the proxy of a key's slot. */

@@ -29,4 +29,11 @@ public sealed interface WorkerEvent {
      * @param count since the last such event
      */
     record Unknown(String worker, long count, String why) implements WorkerEvent {}
+
+    /**
+     * A reminder or a stored message has failed too often at an entity of this node. It stays in
+     * the store until an operator retries or deletes it. Of a repeated reminder, one tick is left
+     * out.
+     */
+    record SetAside(String worker, String id, String why) implements WorkerEvent {}
 }

@@ -39,11 +39,17 @@ final class EntitiesCommand implements Callable<Integer> {
     @Mixin
     private Printing printing = new Printing();
 
-    @Option(names = "--only", split = ",", description = "What to measure (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--only", split = ",", description = "What to measure (default: ${DEFAULT-VALUE}), or saves.")
     private List<String> only = List.of("heap", "asks", "kill", "stop");
 
     @Option(names = "--peers", description = "What to measure beside ours: akka, or none (default: ${DEFAULT-VALUE}).")
     private String peers = "akka";
+
+    @Option(
+            names = "--database",
+            paramLabel = "JDBC_URL",
+            description = "For saves: the PostgreSQL of Akka's journal. Its schema murmuration_benchmark is replaced.")
+    private String database = "";
 
     @Option(names = "--rounds", description = "Rounds, each with new processes (default: ${DEFAULT-VALUE}).")
     private int rounds = 1;
@@ -70,8 +76,11 @@ final class EntitiesCommand implements Callable<Integer> {
         check(warmUpSeconds >= 0, "--warmup must be at least 0: " + warmUpSeconds);
         check(windowMillis >= 100 && windowMillis <= 60_000, "--window must be 100 to 60000: " + windowMillis);
         check(List.of("akka", "none").contains(peers), "--peers must be akka or none: " + peers);
-        Schedule schedule =
-                new Schedule(parts(), ids, Duration.ofSeconds(warmUpSeconds), windows, Duration.ofMillis(windowMillis));
+        check(
+                !only.contains("saves") || peers.equals("none") || !database.isEmpty(),
+                "saves beside Akka need --database");
+        Schedule schedule = new Schedule(
+                parts(), ids, Duration.ofSeconds(warmUpSeconds), windows, Duration.ofMillis(windowMillis), database);
         Results results = new EntityRounds(schedule, Home.told(), printing::say).run(rounds, peers.equals("akka"));
         return printing.print("entities", figures(results));
     }
@@ -79,7 +88,7 @@ final class EntitiesCommand implements Callable<Integer> {
     private Set<Part> parts() {
         Set<Part> parts = EnumSet.allOf(Part.class);
         parts.removeIf(part -> !only.contains(part.name().toLowerCase(Locale.ROOT)));
-        check(parts.size() == Set.copyOf(only).size(), "--only must be from heap, asks, kill, stop: " + only);
+        check(parts.size() == Set.copyOf(only).size(), "--only must be from heap, asks, kill, stop, saves: " + only);
         return parts;
     }
 
@@ -110,6 +119,8 @@ final class EntitiesCommand implements Callable<Integer> {
         return switch (quantity) {
             case ENTITIES_1, SINGLETON_1 -> Bound.atLeast(0.83);
             case ENTITIES_256, SINGLETON_256 -> Bound.atLeast(1.5);
+            case SAVES_1 -> Bound.atLeast(1);
+            case SAVES_256 -> Bound.atLeast(2);
             case HEAP -> Bound.atMost(1);
             case KILL -> Bound.atMost(0.25);
             case ENTITIES_LOST, SINGLETON_LOST -> Bound.atMost(0);

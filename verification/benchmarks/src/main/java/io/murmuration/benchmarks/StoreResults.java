@@ -96,7 +96,8 @@ record StoreResults(Plan plan, String ours, List<String> names, List<Measured> m
         for (String name : names) {
             List<Double> values = values(name, part, ALL);
             if (!values.isEmpty()) {
-                // The usual failover is judged by its ratio to the peers, since it depends on the machine.
+                // The usual failover is judged by its ratio to the peers, since it depends on the
+                // machine.
                 Bound bound = part == Part.FAILOVER ? null : Bound.atMost(MEMORY_MIB);
                 figures.add(new Figure(name, label(part, ALL), Spread.of(values), name.equals(ours) ? bound : null));
                 if (part == Part.FAILOVER) {

@@ -22,6 +22,8 @@ class EntitiesCommandTest {
         "ENTITIES_256, 150, 149",
         "SINGLETON_1, 83, 82",
         "SINGLETON_256, 150, 149",
+        "SAVES_1, 100, 99",
+        "SAVES_256, 200, 199",
         "HEAP, 100, 101",
         "KILL, 25, 26"
     })
@@ -47,7 +49,7 @@ class EntitiesCommandTest {
         int code = Benchmarks.commandLine().setErr(new PrintWriter(errors)).execute("entities", "--only", "heap,speed");
 
         assertThat(code).isEqualTo(2);
-        assertThat(errors.toString()).contains("--only must be from heap, asks, kill, stop: [heap, speed]");
+        assertThat(errors.toString()).contains("--only must be from heap, asks, kill, stop, saves: [heap, speed]");
     }
 
     private static boolean holds(Results results) {

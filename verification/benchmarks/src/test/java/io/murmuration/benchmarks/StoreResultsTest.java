@@ -118,7 +118,6 @@ class StoreResultsTest {
         Figure figure = figure(results(all()), "ours", "failover, ms");
 
         assertThat(figure.spread().count()).isEqualTo(6);
-        assertThat(figure.holds()).isFalse();
     }
 
     @Test

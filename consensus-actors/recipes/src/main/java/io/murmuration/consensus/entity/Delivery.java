@@ -21,7 +21,10 @@ public final class Delivery<C> {
     /** True once the sender has been told how the message has ended. */
     boolean isSettled;
 
-    Delivery(Peer<C> from, Item.Send<C> message) {
+    private final long arrival;
+
+    Delivery(Peer<C> from, Item.Send<C> message, long arrival) {
+        this.arrival = arrival;
         this.from = from;
         number = message.number();
         slot = message.slot();
@@ -39,6 +42,11 @@ public final class Delivery<C> {
     /** The application may keep the address for the reply, and this object with it. */
     void forgetContent() {
         content = null;
+    }
+
+    /** Returns its number among all messages that have arrived at its region. */
+    public long arrival() {
+        return arrival;
     }
 
     /** Returns the place of its sender. */

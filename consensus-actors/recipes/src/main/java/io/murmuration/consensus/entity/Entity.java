@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One life of an entity or of a worker, from its start to its stop. A node may have millions, so an
- * idle one has no collection. Other threads may read id, slot and {@link #isStopping}.
+ * idle one has no collection. Other threads may read id, slot and the two flags.
  *
  * @param <C> contents of messages
  * @param <A> actors
@@ -37,8 +37,11 @@ public final class Entity<C, A> {
     /** Whether it has asked to be stopped. */
     boolean passivates;
 
-    /** Whether it waits for the answer to an ask, and so is not idle. */
-    boolean isAsking;
+    /** It is not idle while it waits: for its asks, and for the work that confirms a message. */
+    byte waits;
+
+    /** Whether it is kept alive, and so is never idle. */
+    volatile boolean isKept;
 
     /** Since when it is idle, or stopping. */
     long sinceNanos;
@@ -64,6 +67,10 @@ public final class Entity<C, A> {
     /** Returns whether it gets no more messages by its id. */
     public boolean isStopping() {
         return stopping;
+    }
+
+    public boolean isKept() {
+        return isKept;
     }
 
     public @Nullable A actor() {

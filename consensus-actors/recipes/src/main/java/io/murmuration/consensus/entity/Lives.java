@@ -87,6 +87,7 @@ final class Lives<C, A> {
     private int active;
     private long started;
     long nowNanos;
+    long arrivals;
 
     Lives(Region.Settings settings, Region.Effects<C, A> effects, Peers<C> peers, Outbox<C> outbox) {
         this.settings = settings;
@@ -99,7 +100,7 @@ final class Lives<C, A> {
     }
 
     void arrive(Peer<C> from, Item.Send<C> message) {
-        Delivery<C> delivery = new Delivery<>(from, message);
+        Delivery<C> delivery = new Delivery<>(from, message, ++arrivals);
         int others = unsettled;
         unsettled += from == peers.self ? 0 : 1;
         if (from != peers.self && !effects.belongs(message.id(), message.slot())) {
@@ -389,7 +390,23 @@ final class Lives<C, A> {
     }
 
     void asks(Entity<C, A> entity, boolean isAsking) {
-        entity.isAsking = isAsking;
+        entity.waits = (byte) Math.max(0, entity.waits + (isAsking ? 1 : -1));
+        reconsider(entity);
+    }
+
+    void keep(Entity<C, A> entity, boolean isKept) {
+        entity.isKept = isKept;
+        reconsider(entity);
+    }
+
+    void release(int slot, String id) {
+        Entity<C, A> entity = slots.get(slot).entities.get(id);
+        if (entity != null) {
+            keep(entity, false);
+        }
+    }
+
+    private void reconsider(Entity<C, A> entity) {
         entity.unlink();
         if (entity.hasTaken && entity.current == null && entity.backlog == null) {
             rest(entity);
@@ -397,7 +414,7 @@ final class Lives<C, A> {
     }
 
     private void rest(Entity<C, A> entity) {
-        if (!entity.stopping && !entity.isAsking && !settings.areWorkers()) {
+        if (!entity.stopping && entity.waits == 0 && !entity.isKept && !settings.areWorkers()) {
             entity.sinceNanos = nowNanos;
             entity.linkBefore(idle);
             evict();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -481,10 +482,15 @@ final class Outbox<C> {
     }
 
     /** Drops the messages that wait for a slot. */
-    void drop(int slot, Loss loss) {
+    void drop(int slot, Predicate<C> which, Loss loss) {
         for (Lane<C> lane : List.copyOf(routes.get(slot).lanes.values())) {
-            for (Message<C> message = lane.waiting.poll(); message != null; message = lane.waiting.poll()) {
-                end(message, loss);
+            for (int left = lane.waiting.size(); left > 0; left--) {
+                Message<C> message = lane.waiting.remove();
+                if (which.test(message.content())) {
+                    end(message, loss);
+                } else {
+                    lane.waiting.add(message);
+                }
             }
             goOn(lane);
         }

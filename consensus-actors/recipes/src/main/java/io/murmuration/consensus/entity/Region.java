@@ -5,6 +5,7 @@ import io.murmuration.consensus.entity.Link.Frame;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -385,6 +386,23 @@ public final class Region<C, A> implements LinkReports.Links {
         lives.asks(entity, isAsking);
     }
 
+    /** An entity is kept alive from now on, or no longer. */
+    public void keep(Entity<C, A> entity, boolean isKept, long now) {
+        lives.nowNanos = now;
+        lives.keep(entity, isKept);
+    }
+
+    /** The entity of an id is kept alive no longer, if it runs. */
+    public void release(int slot, String id, long now) {
+        lives.nowNanos = now;
+        lives.release(slot, id);
+    }
+
+    /** Returns the {@link Delivery#arrival} of the last message. */
+    public long arrivals() {
+        return lives.arrivals;
+    }
+
     /** The actor of a life has ended, or will never start. Does nothing the second time. */
     public void ended(Entity<C, A> entity, long now) {
         lives.nowNanos = now;
@@ -473,7 +491,12 @@ public final class Region<C, A> implements LinkReports.Links {
 
     /** Drops the messages that wait to be sent to a slot. */
     public void dropWaiting(int slot, Loss loss, long now) {
-        outbox.drop(slot, loss);
+        dropWaiting(slot, any -> true, loss, now);
+    }
+
+    /** Drops some of them. */
+    public void dropWaiting(int slot, Predicate<C> which, Loss loss, long now) {
+        outbox.drop(slot, which, loss);
         proceed(now);
     }
 

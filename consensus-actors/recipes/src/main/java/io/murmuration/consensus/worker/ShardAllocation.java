@@ -51,6 +51,47 @@ public final class ShardAllocation {
         return result;
     }
 
+    /**
+     * Returns the owner of each slot during a rollout. Members keep all their slots, since those of
+     * the former version are about to stop. Free slots go to the newest members. Each takes no more
+     * than an even share, or the first one would get all slots if the others stop before theirs
+     * have started.
+     *
+     * @param newest some of the members, at least one
+     */
+    static long[] inRollout(long[] members, long[] newest, long[] owners) {
+        long[] sorted = members.clone();
+        Arrays.sort(sorted);
+        long[] result = owners.clone();
+        ShardAllocation allocation = new ShardAllocation(sorted, result);
+        allocation.count();
+        allocation.preferNewest(newest);
+        allocation.assignFree();
+        return result;
+    }
+
+    private void preferNewest(long[] newest) {
+        int share = (owners.length + members.length - 1) / members.length;
+        int[] places = Arrays.stream(newest)
+                .mapToInt(member -> Arrays.binarySearch(members, member))
+                .sorted()
+                .toArray();
+        for (int slot = 0; slot < owners.length; slot++) {
+            if (owners[slot] != NOBODY) {
+                continue;
+            }
+            int emptiest = places[0];
+            for (int place : places) {
+                emptiest = loads[place] < loads[emptiest] ? place : emptiest;
+            }
+            if (loads[emptiest] >= share) {
+                return;
+            }
+            owners[slot] = members[emptiest];
+            loads[emptiest]++;
+        }
+    }
+
     private void count() {
         for (int slot = 0; slot < owners.length; slot++) {
             int place = Arrays.binarySearch(members, owners[slot]);

@@ -32,6 +32,11 @@ public final class SlotAssignment {
 
         /** Returns this node's session in the election of members; 0 if it has none. */
         long session();
+
+        /** Returns what the member with this session runs; null if it has not said. */
+        default @Nullable AppVersion versionOf(long session) {
+            return null;
+        }
     }
 
     private static final long PATIENCE_NANOS = 10_000_000_000L;
@@ -119,7 +124,9 @@ public final class SlotAssignment {
             mine = new SlotPlanner(holders, PATIENCE_NANOS, movesAtOnce);
             planner = mine;
         }
-        if (mine.look(members, holders, nowNanos) || isNew || published.isEmpty()) {
+        if (mine.look(members, AppVersion.newest(members, effects::versionOf), holders, nowNanos)
+                || isNew
+                || published.isEmpty()) {
             effects.publish(SlotPlan.encode(mine.plan()), members.length);
         }
     }

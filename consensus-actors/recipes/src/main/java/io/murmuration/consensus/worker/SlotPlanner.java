@@ -43,8 +43,15 @@ public final class SlotPlanner {
      * @param holders current owner of each slot
      */
     public boolean look(long[] members, long[] holders, long nowNanos) {
+        return look(members, new long[0], holders, nowNanos);
+    }
+
+    /** @param newest the members with the version that came last; none unless versions differ */
+    boolean look(long[] members, long[] newest, long[] holders, long nowNanos) {
         long[] before = plan;
-        long[] target = ShardAllocation.of(members, plan);
+        long[] target = newest.length == 0
+                ? ShardAllocation.of(members, plan)
+                : ShardAllocation.inRollout(members, newest, plan);
         long[] next = plan.clone();
         for (int slot = 0; slot < next.length; slot++) {
             if (!isMember(members, next[slot])) {

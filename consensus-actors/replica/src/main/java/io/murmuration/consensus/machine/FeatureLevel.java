@@ -112,6 +112,9 @@ public final class FeatureLevel {
     /** A command reads the toolkit's keys and the copies of sites by the rights of a query. */
     public static final int RESERVED_READS = 16;
 
+    /** Entities store states, reminders and messages. */
+    public static final int ENTITIES = 16;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = ARBITER;
 

@@ -3,6 +3,7 @@ package io.murmuration.consensus.rights;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.command.NamedKeys;
+import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.topic.TopicKeys;
 import java.util.List;
 
@@ -29,7 +30,9 @@ public enum Area {
      * To connect to ZooKeeper's port. It has no names, and needs reading and writing. Its range has
      * no keys, so it allows nothing else, in any release.
      */
-    ZOOKEEPER("/_zookeeper_port/", "");
+    ZOOKEEPER("/_zookeeper_port/", ""),
+    /** The states, reminders and stored messages of a type of entities. */
+    ENTITY(EntityKeys.ROOT, "#");
 
     private static final String CONFIG_HISTORY = "/_config/history/";
     private static final String JOB_ELECTIONS = "/_elections/jobs/";

@@ -4,6 +4,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.command.NamedKeys;
 import io.murmuration.consensus.consul.Beside;
 import io.murmuration.consensus.consul.SessionKeys;
+import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.lock.AcquireCommand;
 import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.Reserve;
@@ -13,8 +14,9 @@ import io.murmuration.consensus.topic.TopicKeys;
 import io.murmuration.consensus.znode.ZnodeKeys;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** What the existing keys of each {@link Reserve} and the items of each queue take. */
+/** What the existing keys of each {@link Reserve}, queue and type of entities take. */
 @SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
 final class KeyUsage {
 
@@ -53,6 +55,7 @@ final class KeyUsage {
 
     private final long[] reserved = new long[Reserve.values().length];
     private final TreeMap<Bytes, Long> queues = new TreeMap<>();
+    private final TreeMap<Bytes, Long> entities = new TreeMap<>();
 
     /** Returns the reserve that a key belongs to. */
     static Reserve reserveOf(Bytes key, int valueBytes, long session) {
@@ -87,11 +90,20 @@ final class KeyUsage {
                     reserve == Reserve.LOCKS || reserve == Reserve.ELECTIONS ? AcquireCommand.requestBytes(key) : 0;
             reserved[reserve.ordinal()] += sign * (Growth.ofKey(key.size(), valueBytes, session != 0) + request);
         } else if (QueueKey.isOurs(key)) {
-            queues.merge(
-                    QueueKey.queueOf(key),
-                    sign * QueuedItem.countedBytesOfValue(valueBytes),
-                    (had, more) -> had + more == 0 ? null : had + more);
+            queues.merge(QueueKey.queueOf(key), sign * QueuedItem.countedBytesOfValue(valueBytes), KeyUsage::sum);
+        } else if (EntityKeys.isOurs(key)) {
+            entities.merge(
+                    EntityKeys.prefixOf(key), sign * (Growth.OVERHEAD_BYTES + key.size() + valueBytes), KeyUsage::sum);
         }
+    }
+
+    private static @Nullable Long sum(long had, long more) {
+        return had + more == 0 ? null : had + more;
+    }
+
+    /** Returns the bytes of the keys of a type of entities, as its quota counts them. */
+    long entityBytes(Bytes prefix) {
+        return entities.getOrDefault(prefix, 0L);
     }
 
     /** Returns the heap that the keys of a reserve take. */

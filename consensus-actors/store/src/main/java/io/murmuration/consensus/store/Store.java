@@ -24,6 +24,8 @@ import io.murmuration.consensus.consul.ConsulCodec;
 import io.murmuration.consensus.consul.ConsulStoreCommand;
 import io.murmuration.consensus.consul.ConsulTable;
 import io.murmuration.consensus.consul.SessionKeys;
+import io.murmuration.consensus.durable.EntityCodec;
+import io.murmuration.consensus.durable.EntityTable;
 import io.murmuration.consensus.limit.BucketTable;
 import io.murmuration.consensus.limit.Take;
 import io.murmuration.consensus.limit.TakeCommand;
@@ -150,8 +152,7 @@ public final class Store implements StateMachine, History {
             case LockMessages.PROCLAIM -> new ProclaimCommand(in, locks);
             case ConfigCodec.PUBLISH -> new PublishCommand(in, recipeKeys());
             case StoreCodec.RECIPE -> TxnCommand.readRecipe(in, StoreCodec.RECIPE_KEYS, FeatureLevel.RECIPES, this);
-            case StoreCodec.DESCRIPTION ->
-                TxnCommand.readRecipe(in, StoreCodec.DESCRIPTION_KEYS, FeatureLevel.DESCRIPTIONS, this);
+            case StoreCodec.DESCRIPTION -> new DescriptionCommand(in, this);
             case QueueMessages.COMMAND -> new QueueStoreCommand(in, queues);
             case BarrierMessages.COMMAND -> new BarrierStoreCommand(in, recipeKeys());
             case StoreCodec.RIGHTS -> new RightsCommand(in, this);
@@ -170,6 +171,7 @@ public final class Store implements StateMachine, History {
             case QuietMessages.END -> new QuietMessages.End(in, quiet);
             case ZnodeCodec.COMMAND -> new ZnodeCommand(in, znodes);
             case ConsulCodec.NUMBER -> new ConsulStoreCommand(in, consul, RightsKeys.ALL);
+            case EntityCodec.NUMBER -> entities().command(in);
             default -> throw StoreFormat.unknown("command", number);
         };
     }
@@ -195,6 +197,7 @@ public final class Store implements StateMachine, History {
             case MemberNotes.QUERY -> MemberNotes.readQuery(in, keys);
             case QuietMessages.QUERY -> QuietMessages.readQuery(in, quiet);
             case ConsulCodec.NUMBER -> new ConsulStoreCommand(in, consul, RightsKeys.ALL).asQuery();
+            case EntityCodec.NUMBER -> entities().query(in);
             default -> throw StoreFormat.unknown("query", number);
         };
     }
@@ -533,6 +536,10 @@ public final class Store implements StateMachine, History {
 
     ConsulTable consul() {
         return consul;
+    }
+
+    EntityTable entities() {
+        return new EntityTable(new EntityHost(recipeKeys(), locks));
     }
 
     Quiet quiet() {

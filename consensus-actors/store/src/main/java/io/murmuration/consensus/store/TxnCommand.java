@@ -159,10 +159,16 @@ class TxnCommand implements StoreCommand {
         return now == null ? 0 : now.valueBytes();
     }
 
+    /** A further condition, beside the guards. */
+    boolean isAllowed() {
+        return true;
+    }
+
     @Override
     public void apply(Applied at, Output answer) {
         Sight sight = store.access().sightOf(at);
-        boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys(), sight), store.locks(), at.level());
+        boolean holds = Comparisons.hold(txn.guards(), KeyView.of(store.keys(), sight), store.locks(), at.level())
+                && isAllowed();
         List<Op> ops = holds ? txn.then() : txn.otherwise();
         store.quiet().checkBindings(at, ops);
         Transaction.run(holds, ops, store.recipeKeys(), sight, answer);

@@ -86,10 +86,11 @@ export class Entities {
     this.places.show(id ? `The id ${id}` : '', (id ? types : []).map(({name, place}) =>
       ({key: name, values: [name, place.slot, place.node || 'runs nowhere']})));
     this.here.show(`${self} has described ${count(here.length, 'type')}`, here.map((type) => {
-      const values = [type.name, type.slots, type.active, type.started, type.waiting, type.dropped, type.unknown,
-        type.refusal];
-      return {key: type.name, values,
-        cells: () => values.with(7, type.refusal ? state('bad', `refused: ${type.refusal}`) : state('ok', 'accepted'))};
+      const [level, word] = type.refusal ? ['bad', `refused: ${type.refusal}`]
+        : type.late_ms >= 10000 ? ['bad', `stored messages are ${Math.floor(type.late_ms / 1000)} s late`]
+        : ['ok', 'accepted'];
+      const values = [type.name, type.slots, type.active, type.started, type.waiting, type.dropped, type.unknown, word];
+      return {key: type.name, values, cells: () => values.with(7, state(level, word))};
     }));
     this.workers.show(`${self} has described ${count(workers.length, 'worker')}`, workers.map((worker) => {
       const [level, word] = worker.refusal ? ['bad', `refused: ${worker.refusal}`]

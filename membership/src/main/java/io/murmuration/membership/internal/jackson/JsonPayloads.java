@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -29,6 +30,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -42,26 +44,40 @@ public final class JsonPayloads<T> {
     private static final String NO_CLASSES = "a payload must not name a class";
     private static final int MAX_REASON_LENGTH = 300;
 
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .addModules(new ParameterNamesModule(), new Jdk8Module(), new JavaTimeModule(), withoutClasses())
-            // It allows no subtype, so only the names of @JsonSubTypes choose one.
-            .polymorphicTypeValidator(BasicPolymorphicTypeValidator.builder().build())
-            // A newer release of the application may add fields.
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            // Only fields count: a getter may be missing, or return what is derived from them.
-            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
-            .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.SETTER, JsonAutoDetect.Visibility.NONE)
-            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .addModule(withZones())
-            .addModule(new SimpleModule("SetsInOrder").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-            .build();
+    private static final JsonMapper MAPPER = builder().addModules(modules()).build();
 
     private final Class<T> type;
+
+    /** Some of these add to the introspector of annotations, so they come after that is set. */
+    static List<Module> modules() {
+        return List.of(
+                new ParameterNamesModule(),
+                new Jdk8Module(),
+                new JavaTimeModule(),
+                withoutClasses(),
+                withZones(),
+                new SimpleModule("SetsInOrder").addAbstractTypeMapping(Set.class, LinkedHashSet.class));
+    }
+
+    static JsonMapper.Builder builder() {
+        return JsonMapper.builder()
+                // It allows no subtype, so only the names of @JsonSubTypes choose one.
+                .polymorphicTypeValidator(
+                        BasicPolymorphicTypeValidator.builder().build())
+                // A newer release of the application may add fields.
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                // Only fields count: a getter may be missing, or return what is derived from them.
+                .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
+                .visibility(PropertyAccessor.GETTER, JsonAutoDetect.Visibility.NONE)
+                .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+                .visibility(PropertyAccessor.SETTER, JsonAutoDetect.Visibility.NONE)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .disable(
+                        SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
+                        SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
+    }
 
     /** @throws IllegalArgumentException if the type is primitive */
     public JsonPayloads(Class<T> type) {
@@ -160,9 +176,13 @@ public final class JsonPayloads<T> {
      * @throws UnreadablePayloadException if these bytes are no JSON of the class
      */
     public T read(byte[] payload) {
+        return read(MAPPER, payload);
+    }
+
+    T read(JsonMapper mapper, byte[] payload) {
         T value;
         try {
-            value = MAPPER.readValue(payload, type);
+            value = mapper.readValue(payload, type);
         } catch (IOException | RuntimeException e) {
             throw unreadable(e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.toString());
         }

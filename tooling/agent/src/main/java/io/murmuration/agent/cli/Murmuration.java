@@ -54,6 +54,7 @@ public final class Murmuration implements Runnable {
             ElectCommand.class,
             SingletonCommand.class,
             EntitiesCommand.class,
+            EntityCommand.class,
             KvCommand.class,
             LeaseCommand.class,
             ConfigCommand.class,

@@ -46,7 +46,7 @@ final class RoleCommand implements Runnable {
                 index = "1",
                 paramLabel = "WHAT",
                 description = "key, lock, election, config, queue, topic, event, barrier, latch, service, job, rollout,"
-                        + " counter, value, id, limit, zookeeper or admin.")
+                        + " counter, value, id, limit, entity, zookeeper or admin.")
         private String what = "";
 
         @Parameters(

@@ -9,7 +9,9 @@ import io.murmuration.agent.node.ConsensusOptions;
 import io.murmuration.agent.node.NodeOptions;
 import io.murmuration.agent.node.NodeProcess;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Effect;
 import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.management.internal.node.HostPort;
 import io.murmuration.management.internal.node.RunDirectory;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -153,6 +156,31 @@ class EmbeddedNodeTest {
             node.leave();
             node.awaitEnd();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void anOperatorReadsStatesAndRetriesADeadMessage() {
+        AtomicBoolean fails = new AtomicBoolean(true);
+        EntityRef<String> ann = Coordination.get(service)
+                .entities(EntityType.durable("till", String.class, 2, String.class, () -> "", (entity, state, text) -> {
+                    if (text.equals("bad") && fails.get()) {
+                        throw new IllegalStateException("as the test wants");
+                    }
+                    return Effect.save(state + text);
+                }))
+                .entity("ann");
+        ann.send("good");
+        ann.send("bad");
+
+        until(() -> output("shop", "entity", "dead", "till"), "as the test wants");
+        assertThat(output("shop", "entity", "list", "till"))
+                .contains("ann", "states: 1, reminders and messages: 0, dead messages: 1");
+        fails.set(false);
+        assertThat(output("shop", "entity", "dead", "till", "--retry")).isEqualTo("retried: 1");
+        until(() -> output("shop", "entity", "get", "till", "ann"), "\"goodbad\"");
+        assertThat(output("shop", "entity", "delete", "till", "ann")).endsWith("is deleted");
+        assertThat(output("shop", "entity", "list", "till")).contains("states: 0");
     }
 
     @Test

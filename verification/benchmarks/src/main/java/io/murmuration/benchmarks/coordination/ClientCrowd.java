@@ -75,7 +75,9 @@ public final class ClientCrowd {
         tickNanos = new long[count];
     }
 
-    /** Takes a name, the number of clients, a key file or nothing, a TTL in ms, and the addresses. */
+    /**
+     * Takes a name, the number of clients, a key file or nothing, a TTL in ms, and the addresses.
+     */
     public static void main(String[] arguments) throws IOException {
         SocketSettings settings = SocketSettings.loopback("default", "client").toAnyCluster();
         if (!arguments[2].isEmpty()) {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.murmuration.benchmarks.entities.Echo;
 import io.murmuration.benchmarks.entities.EntityHost;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Effect;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.SingletonWorker;
@@ -34,14 +35,29 @@ final class MurmurationEntities {
         Membership.get(system).join().toCompletableFuture().get(1, TimeUnit.MINUTES);
         Coordination coordination = Coordination.get(system);
         coordination.start().toCompletableFuture().get(1, TimeUnit.MINUTES);
-        Entities<Echo.Command> entities = coordination.entities(
-                EntityType.of("entities", Echo.Command.class, EntityHost.SLOTS, entity -> echo.behavior())
-                        .withListener(MurmurationEntities::report));
+        Entities<Echo.Command> entities = coordination.entities(type(echo).withListener(MurmurationEntities::report));
         return new EntityHost.Node(
                 (id, timeout) -> entities.entity(id).ask(EntityHost::ping, timeout),
                 coordination.singleton(SingletonWorker.of("singleton", Echo.Command.class, token -> echo.behavior())
                         .withStopMessage(new Echo.Stop(), STOP)
                         .withListener(MurmurationEntities::report)));
+    }
+
+    private static EntityType<Echo.Command> type(Echo echo) {
+        if (System.getProperty(EntityHost.SAVES) == null) {
+            return EntityType.of("entities", Echo.Command.class, EntityHost.SLOTS, entity -> echo.behavior());
+        }
+        return EntityType.durable(
+                "entities",
+                Echo.Command.class,
+                EntityHost.SLOTS,
+                Echo.Saved.class,
+                () -> new Echo.Saved("", 0),
+                (entity, saved, command) -> {
+                    Echo.Ping ping = (Echo.Ping) command;
+                    return Effect.save(new Echo.Saved(ping.text(), saved.count() + 1))
+                            .thenReply(ping.replyTo(), echo.answer(ping));
+                });
     }
 
     private static void report(WorkerEvent event) {

@@ -27,14 +27,19 @@ public final class Echo {
     /** The reply, from the node with this number. */
     public record Pong(String text, int node) implements Wire {}
 
+    /** What a durable entity saves for each ping: as its state, or as an event. */
+    public record Saved(String text, long count) implements Wire {}
+
+    private final int node;
     private final AtomicInteger alive = new AtomicInteger();
     private final Behavior<Command> behavior;
 
     Echo(int node) {
+        this.node = node;
         Behavior<Command> running = Behaviors.receive(
                 (context, command) -> {
                     if (command instanceof Ping ping) {
-                        ping.replyTo().tell(new Pong(ping.text(), node));
+                        ping.replyTo().tell(answer(ping));
                         return Behaviors.same();
                     }
                     return Behaviors.stopped();
@@ -49,6 +54,11 @@ public final class Echo {
             alive.incrementAndGet();
             return running;
         });
+    }
+
+    /** Returns the reply of this node. */
+    public Pong answer(Ping ping) {
+        return new Pong(ping.text(), node);
     }
 
     /** Returns the behavior. All actors share it, so that their heap is that of the library. */

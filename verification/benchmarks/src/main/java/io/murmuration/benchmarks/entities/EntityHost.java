@@ -50,6 +50,11 @@ public final class EntityHost {
 
     public static final int NODES = 3;
 
+    /**
+     * With this system property, each ping of an entity is saved. It has the URL of Akka's journal.
+     */
+    public static final String SAVES = "benchmark.saves";
+
     private static final int IN_FLIGHT = 256;
     private static final String TEXT = "sixteen letters.";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -27,7 +27,8 @@ public final class EntityRounds {
         HEAP,
         ASKS,
         KILL,
-        STOP
+        STOP,
+        SAVES
     }
 
     /** What is measured. */
@@ -36,6 +37,8 @@ public final class EntityRounds {
         ENTITIES_256("entities, 256 in flight", "asks a second"),
         SINGLETON_1("singleton, 1 in flight", "asks a second"),
         SINGLETON_256("singleton, 256 in flight", "asks a second"),
+        SAVES_1("durable entities, 1 in flight", "saves a second"),
+        SAVES_256("durable entities, 256 in flight", "saves a second"),
         HEAP("idle entity", "bytes of heap"),
         KILL("kill -9", "ms until all ids answer"),
         ENTITIES_LOST("entities, orderly stop", "messages lost"),
@@ -62,10 +65,11 @@ public final class EntityRounds {
      * What to do, the same for both.
      *
      * @param ids of the idle entities, which also must answer after a kill
-     * @param warmUp under the four loads in turn, in which the JVMs compile
+     * @param warmUp under the loads in turn, in which the JVMs compile
      * @param windows of each load in each round
+     * @param database the JDBC URL of the PostgreSQL for Akka's journal
      */
-    public record Schedule(Set<Part> parts, int ids, Duration warmUp, int windows, Duration window) {}
+    public record Schedule(Set<Part> parts, int ids, Duration warmUp, int windows, Duration window, String database) {}
 
     /** The values of each quantity, in the order of their measuring. */
     public record Results(Map<Quantity, List<Double>> ours, Map<Quantity, List<Double>> akka) {}
@@ -75,6 +79,9 @@ public final class EntityRounds {
             Quantity.ENTITIES_256, "entities 256",
             Quantity.SINGLETON_1, "singleton 1",
             Quantity.SINGLETON_256, "singleton 256"));
+
+    private static final Map<Quantity, String> SAVES =
+            new EnumMap<>(Map.of(Quantity.SAVES_1, "entities 1", Quantity.SAVES_256, "entities 256"));
 
     /** Without dead objects left in place, a full collection tells the heap that is in use. */
     private static final List<String> JVM =
@@ -118,7 +125,7 @@ public final class EntityRounds {
     public Results run(int rounds, boolean withAkka) throws IOException, InterruptedException {
         Path folder = home.freshWork("entities");
         for (int round = 1; round <= rounds; round++) {
-            if (!schedule.parts().equals(Set.of(Part.STOP))) {
+            if (!Set.of(Part.STOP, Part.SAVES).containsAll(schedule.parts())) {
                 compare(folder.resolve("murmuration-" + round), false);
                 if (withAkka) {
                     compare(folder.resolve(AKKA + "-" + round), true);
@@ -126,21 +133,33 @@ public final class EntityRounds {
             }
             if (schedule.parts().contains(Part.STOP)) {
                 try (Children children = new Children()) {
-                    new Trio(folder.resolve("stop-" + round), false, children).stop();
+                    new Trio(folder.resolve("stop-" + round), false, false, children).stop();
+                }
+            }
+            if (schedule.parts().contains(Part.SAVES)) {
+                save(folder.resolve("durable-" + round), false);
+                if (withAkka) {
+                    save(folder.resolve("persistence-" + round), true);
                 }
             }
         }
         return results;
     }
 
+    private void save(Path folder, boolean akka) throws IOException, InterruptedException {
+        try (Children children = new Children()) {
+            new Trio(folder, akka, true, children).asks(SAVES);
+        }
+    }
+
     private void compare(Path folder, boolean akka) throws IOException, InterruptedException {
         try (Children children = new Children()) {
-            Trio trio = new Trio(folder, akka, children);
+            Trio trio = new Trio(folder, akka, false, children);
             if (schedule.parts().contains(Part.HEAP)) {
                 trio.heap();
             }
             if (schedule.parts().contains(Part.ASKS)) {
-                trio.asks();
+                trio.asks(LOADS);
             }
             if (schedule.parts().contains(Part.KILL)) {
                 trio.kill();
@@ -187,7 +206,7 @@ public final class EntityRounds {
         private final Map<Quantity, List<Double>> values;
         private final List<Host> hosts = new ArrayList<>();
 
-        Trio(Path folder, boolean akka, Children children) throws IOException, InterruptedException {
+        Trio(Path folder, boolean akka, boolean saves, Children children) throws IOException, InterruptedException {
             this.children = children;
             site = new Site(folder, ports.take(Site.SERVERS * PORTS));
             values = akka ? results.akka() : results.ours();
@@ -195,6 +214,9 @@ public final class EntityRounds {
             for (int i = 0; i < Site.SERVERS; i++) {
                 List<String> command = akka ? akka(site, i) : ours(site, i);
                 command.add(String.valueOf(i));
+                if (saves) {
+                    command.add(1, "-D" + EntityHost.SAVES + "=" + schedule.database());
+                }
                 Process process = children.start(command, site.folder(i), true);
                 hosts.add(new Host(process, new ClientProcess(process)));
             }
@@ -231,15 +253,15 @@ public final class EntityRounds {
             return sum;
         }
 
-        void asks() throws IOException, InterruptedException {
+        void asks(Map<Quantity, String> loads) throws IOException, InterruptedException {
             say("warming up");
-            for (long done = 0; done < schedule.warmUp().toMillis(); done += LOADS.size() * WARM_UP_MILLIS) {
-                for (String load : LOADS.values()) {
+            for (long done = 0; done < schedule.warmUp().toMillis(); done += loads.size() * WARM_UP_MILLIS) {
+                for (String load : loads.values()) {
                     asker().ask("window " + load + " " + WARM_UP_MILLIS);
                 }
             }
             for (int i = 0; i < schedule.windows(); i++) {
-                for (Map.Entry<Quantity, String> load : LOADS.entrySet()) {
+                for (Map.Entry<Quantity, String> load : loads.entrySet()) {
                     String command = "window " + load.getValue() + " "
                             + schedule.window().toMillis();
                     note(load.getKey(), asker().ask(command).get(0));

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             SimulateDeploymentsCommand.class,
             SimulateSpaceCommand.class,
             SimulateActorsCommand.class,
+            SimulateDurableCommand.class,
             SimulateScenarioCommand.class,
             SimulateAlgorithmsCommand.class,
             SimulateCompareCommand.class

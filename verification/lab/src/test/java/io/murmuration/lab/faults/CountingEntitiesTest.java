@@ -94,7 +94,7 @@ class CountingEntitiesTest {
 
         try (PostgresServer server = PostgresServer.start(programs.get());
                 Connection connection = server.connect();
-                CountingNodes started = new CountingNodes(folder, server.url())) {
+                CountingNodes started = new CountingNodes(folder, CountingNode.class, server.url(), "")) {
             database = connection;
             nodes = started;
             execute(SCHEMA);

@@ -1,16 +1,7 @@
 package io.murmuration.lab.faults;
 
 import akka.Done;
-import akka.actor.AddressFromURIString;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.ExtendedActorSystem;
-import akka.actor.typed.javadsl.Adapter;
-import akka.remote.RemoteActorRefProvider;
-import akka.remote.testkit.Blackhole;
-import akka.remote.testkit.Direction;
-import akka.remote.testkit.SetThrottle;
-import akka.remote.testkit.Unthrottled;
-import com.typesafe.config.ConfigFactory;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Murmuration;
@@ -19,14 +10,11 @@ import io.murmuration.consensus.api.Outcome;
 import io.murmuration.lab.faults.CounterEntity.Command;
 import io.murmuration.lab.faults.CounterEntity.Counted;
 import io.murmuration.lab.faults.CounterEntity.Rows;
-import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +25,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 
 /**
  * A transient instance that runs {@link CounterEntity} and sends it steps: fifty a second to the
@@ -46,18 +33,10 @@ import java.util.stream.Collectors;
  */
 final class CountingNode {
 
-    static final String SETTINGS = "node.conf";
-
     /**
      * Gets a line for each step that is sent, and one for its outcome: what, step, id, count, time.
      */
     static final String STEPS = "steps.csv";
-
-    /** Lists the ports of the nodes from which Akka's remoting is cut off. */
-    static final String CUT = "cut";
-
-    /** Gets the names of the voters. */
-    static final String VOTERS = "voters";
 
     static final int BLOCK = 100;
 
@@ -79,7 +58,6 @@ final class CountingNode {
     private final AtomicLong lastStep;
     private final Map<Long, CompletableFuture<Boolean>> open = new ConcurrentHashMap<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    private List<String> cut = List.of();
     private int lastHot;
     private boolean stopping;
 
@@ -96,9 +74,7 @@ final class CountingNode {
 
     /** Arguments: the database, and the number after which its steps begin. */
     public static void main(String[] arguments) throws Exception {
-        Murmuration node = Murmuration.start(ConfigFactory.parseFile(new File(SETTINGS)));
-        node.awaitCluster(Deployment.PATIENCE);
-        new CountingNode(node, arguments[0], Long.parseLong(arguments[1])).run();
+        new CountingNode(SteeredNode.start(), arguments[0], Long.parseLong(arguments[1])).run();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the test fails if a task ends
@@ -107,8 +83,6 @@ final class CountingNode {
                 .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "last-steps", this::finish);
         timer.scheduleWithFixedDelay(
                 () -> send(lastHot++ % CounterEntity.HOT_IDS, HOT_PATIENCE), 0, 20, TimeUnit.MILLISECONDS);
-        timer.scheduleWithFixedDelay(this::followCut, 0, 100, TimeUnit.MILLISECONDS);
-        timer.scheduleWithFixedDelay(this::tellVoters, 0, 500, TimeUnit.MILLISECONDS);
         for (long block = rows.query(TAKE); block >= 0; block = rows.query(TAKE)) {
             List<CompletableFuture<Boolean>> sent = new ArrayList<>();
             for (int i = 0; i < BLOCK; i++) {
@@ -170,46 +144,5 @@ final class CountingNode {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private void followCut() {
-        try {
-            List<String> now = Files.readAllLines(Path.of(CUT));
-            if (!now.equals(cut)) {
-                cut.forEach(port -> throttle(port, false));
-                now.forEach(port -> throttle(port, true));
-                cut = now;
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void throttle(String port, boolean lost) {
-        ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(node.system());
-        String own = classic.provider().getDefaultAddress().toString();
-        ((RemoteActorRefProvider) classic.provider())
-                .transport()
-                .managementCommand(new SetThrottle(
-                        AddressFromURIString.parse(own.replaceFirst("\\d+$", port)),
-                        Direction.bothDirection(),
-                        lost ? Blackhole.getInstance() : Unthrottled.getInstance()));
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // it asks again
-    private void tellVoters() {
-        node.coordination().admin().status().thenAccept(status -> {
-            try {
-                Files.writeString(
-                        Path.of(VOTERS),
-                        status.replicas().stream()
-                                .filter(replica -> !replica.role().equals("learner"))
-                                .map(replica -> replica.address().node())
-                                .sorted()
-                                .collect(Collectors.joining(" ")));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
     }
 }

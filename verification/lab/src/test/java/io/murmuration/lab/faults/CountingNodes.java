@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Processes of {@link CountingNode}, each with a new name, new ports and an empty folder. Gossip
+ * Processes of a {@link SteeredNode}, each with a new name, new ports and an empty folder. Gossip
  * and the store go through relays, so that a node can be cut off.
  */
 final class CountingNodes implements AutoCloseable {
 
-    private static final int MAX_NODES = 8;
+    private static final int MAX_NODES = 12;
     private static final int PORTS = 5;
     private static final long STEPS_OF_A_NODE = 1_000_000_000;
 
@@ -32,13 +32,22 @@ final class CountingNodes implements AutoCloseable {
     final List<Node> running = new ArrayList<>();
 
     private final Path folder;
-    private final String database;
+    private final Class<?> program;
+    private final String argument;
+    private final String arbiter;
     private final Links links = new Links();
     private final List<Integer> free = SecuredNodes.ports(MAX_NODES * PORTS);
 
-    CountingNodes(Path folder, String database) throws IOException {
+    /**
+     * @param argument the first of the program. The second is the number after which its steps
+     *     begin
+     * @param arbiter empty if they have none
+     */
+    CountingNodes(Path folder, Class<?> program, String argument, String arbiter) throws IOException {
         this.folder = folder;
-        this.database = database;
+        this.program = program;
+        this.argument = argument;
+        this.arbiter = arbiter;
     }
 
     /** Starts instances together, and does not wait. */
@@ -49,9 +58,9 @@ final class CountingNodes implements AutoCloseable {
         }
         running.addAll(added);
         for (Node each : added) {
-            Files.writeString(each.folder().resolve(CountingNode.SETTINGS), settings(each));
-            Files.writeString(each.folder().resolve(CountingNode.CUT), "");
-            Files.writeString(each.folder().resolve(CountingNode.VOTERS), "");
+            Files.writeString(each.folder().resolve(SteeredNode.SETTINGS), settings(each));
+            Files.writeString(each.folder().resolve(SteeredNode.CUT), "");
+            Files.writeString(each.folder().resolve(SteeredNode.VOTERS), "");
             each.store().up();
             each.process().start();
         }
@@ -73,10 +82,11 @@ final class CountingNodes implements AutoCloseable {
                 </configuration>
                 """);
         List<String> arguments = List.of(
+                "-Xmx256m",
                 "-Djava.io.tmpdir=" + home,
                 "-Dlogback.configurationFile=" + logging,
-                CountingNode.class.getName(),
-                database,
+                program.getName(),
+                argument,
                 Long.toString((number + 1) * STEPS_OF_A_NODE));
         Node node = new Node(
                 name,
@@ -98,7 +108,7 @@ final class CountingNodes implements AutoCloseable {
                 Locale.ROOT,
                 """
                 murmuration.membership { name = %s, seeds = "%s", bind.port = %d, advertise.port = %d }
-                murmuration.consensus { transient = on, bind.port = %d, advertise.port = %d }
+                murmuration.consensus { transient = on, bind.port = %d, advertise.port = %d, arbiter.url = "%s" }
                 akka.remote.artery { canonical.port = %d, advanced.test-mode = on }
                 akka.coordinated-shutdown.phases.before-service-unbind.timeout = 30 s
                 """,
@@ -108,12 +118,13 @@ final class CountingNodes implements AutoCloseable {
                 ports.gossipRelay(),
                 ports.store(),
                 ports.storeRelay(),
+                arbiter,
                 ports.akka());
     }
 
     /** Returns whether the newest instance sees these voters. */
     boolean areVoters(List<Node> expected) throws IOException {
-        return Files.readString(all.get(all.size() - 1).folder().resolve(CountingNode.VOTERS))
+        return Files.readString(all.get(all.size() - 1).folder().resolve(SteeredNode.VOTERS))
                 .equals(expected.stream().map(Node::name).sorted().collect(Collectors.joining(" ")));
     }
 
@@ -129,14 +140,14 @@ final class CountingNodes implements AutoCloseable {
             }
         }
         node.gossip().lose(100);
-        Files.write(node.folder().resolve(CountingNode.CUT), ports);
+        Files.write(node.folder().resolve(SteeredNode.CUT), ports);
     }
 
     void heal(Node node) throws IOException {
         links.heal();
         running.forEach(each -> each.gossip().ignore(Set.of()));
         node.gossip().lose(0);
-        Files.writeString(node.folder().resolve(CountingNode.CUT), "");
+        Files.writeString(node.folder().resolve(SteeredNode.CUT), "");
     }
 
     void kill(Node node) throws InterruptedException {

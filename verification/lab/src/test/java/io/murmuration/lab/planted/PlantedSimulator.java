@@ -12,6 +12,7 @@ final class PlantedSimulator {
     private static final String DEPLOYMENTS = "io.murmuration.lab.deploy.DeploySeeds";
     private static final String SPACE = "io.murmuration.lab.space.SpaceSeeds";
     private static final String ACTORS = "io.murmuration.lab.actors.ActorsSeeds";
+    private static final String DURABLE = "io.murmuration.lab.durable.DurableSeeds";
     private static final String MODELS = "io.murmuration.lab.compare.AlgorithmSeeds";
 
     private final SeedSimulator simulator;
@@ -49,6 +50,11 @@ final class PlantedSimulator {
     /** Returns that of workers and entities. */
     static PlantedSimulator ofActorsWith(Sources sources, Bug bug) {
         return new PlantedSimulator(ACTORS, MemoryCompiler.compile(sources.with(bug)));
+    }
+
+    /** Returns that of durable entities. */
+    static PlantedSimulator ofDurableWith(Sources sources, Bug bug) {
+        return new PlantedSimulator(DURABLE, MemoryCompiler.compile(sources.with(bug)));
     }
 
     /** Returns that of the model which the bug names as its pitfall. */

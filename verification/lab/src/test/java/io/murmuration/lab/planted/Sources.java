@@ -46,6 +46,7 @@ final class Sources {
             "io.murmuration.lab.algorithms.",
             "io.murmuration.lab.compare.",
             "io.murmuration.lab.deploy.",
+            "io.murmuration.lab.durable.",
             "io.murmuration.lab.model.",
             "io.murmuration.lab.raft.",
             "io.murmuration.lab.space.",

@@ -133,7 +133,8 @@ final class Tidy {
             }
             int parameters = method.getParameters().size();
             boolean ofRecord = inRecord && method.getReturnType() == null;
-            if (parameters > PARAMETERS && !ofRecord && !overrides(method)) {
+            boolean isWanted = method.getModifiers().toString().contains("\"ParameterNumber\"");
+            if (parameters > PARAMETERS && !ofRecord && !isWanted && !overrides(method)) {
                 add(
                         method,
                         name(method) + " takes " + parameters + " parameters: group them in a record; the limit is "

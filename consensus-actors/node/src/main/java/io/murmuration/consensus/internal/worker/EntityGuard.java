@@ -12,14 +12,18 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +66,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     /** Whether a persistent actor writes for the last message, which ends with that write. */
     private boolean writes;
+
+    /** The reminder or stored message that it handles, and the work that is to confirm it. */
+    private EntityMessage.@Nullable Stored stored;
+
+    private @Nullable CompletionStage<?> confirmation;
 
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
@@ -116,7 +125,52 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
 
     @Override
     public void passivate() {
-        run.region.passivate(entity);
+        run.region.passivate(run, entity, this);
+    }
+
+    @Override
+    public CompletionStage<Void> remind(String name, Duration delay, Object message) {
+        return run.region.store().change(this, EffectPart.Remind.once(name, delay, message));
+    }
+
+    @Override
+    public CompletionStage<Void> remindEvery(String name, Duration period, Object message, MissedTicks missed) {
+        return run.region.store().change(this, EffectPart.Remind.every(name, period, message, missed));
+    }
+
+    @Override
+    public CompletionStage<Void> forget(String name) {
+        return run.region.store().change(this, new EffectPart.Forget(name));
+    }
+
+    @Override
+    public CompletionStage<Void> keepAlive() {
+        return run.keepAlive(this);
+    }
+
+    @Override
+    public void confirmAfter(CompletionStage<?> work) {
+        if (Origin.CURRENT.get() != this) {
+            throw new IllegalStateException("confirmAfter must be called while the entity handles the message");
+        } else if (stored != null) {
+            confirmation = confirmation == null ? work : confirmation.thenCombine(work, (first, second) -> true);
+        }
+    }
+
+    /** Tells the region, and the courier of a stored message, what has become of a message. */
+    private @Nullable Delivery<EntityMessage> handled(@Nullable Loss loss, boolean goesOn) {
+        EntityMessage.Stored own = stored;
+        stored = null;
+        CompletionStage<?> work = confirmation;
+        confirmation = null;
+        if (own != null && loss == null && work != null) {
+            run.confirmAfter(entity, own, work);
+        } else if (own != null && loss == null) {
+            own.end(Ending.HANDLED);
+        } else if (own != null && loss != null && !loss.equals(INTERRUPTED) && !loss.equals(NOT_WRITTEN)) {
+            own.end(Ending.failed(loss));
+        }
+        return run.region.handled(entity, loss, goesOn);
     }
 
     @Override
@@ -222,7 +276,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             if (!writes) {
                 // A supervisor has stopped the actor, restarted it, or waits to do so.
                 hasFailed |= lossOf(now) != null || AkkaStash.wouldTake(now);
-                run.region.handled(entity, hasFailed ? NOT_WRITTEN : null, false);
+                handled(hasFailed ? NOT_WRITTEN : null, false);
             }
         }
         return next;
@@ -238,23 +292,26 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         Behavior<Object> next = Behaviors.same();
         Delivery<EntityMessage> delivery = first;
         for (int count = 1; delivery != null; count++) {
+            if (run.region.isForCourier(run, entity, delivery)) {
+                return Behaviors.same();
+            }
             Object message;
             try {
                 message = run.region.open(delivery);
             } catch (Packing.Refused refused) {
                 // An interrupt says nothing about the message, which the next life gets.
-                if (!run.busy().wasInterrupted() && run.region.take(entity, delivery)) {
-                    run.region.handled(entity, refused.ofMessage(), false);
+                if (!run.busy().wasInterrupted() && take(delivery)) {
+                    handled(refused.ofMessage(), false);
                 }
                 return Behaviors.same();
             }
             if (!isValid()) {
                 // A slow serializer can outlast the session.
                 return expired();
-            } else if (!run.region.take(entity, delivery)) {
+            } else if (!take(delivery)) {
                 return Behaviors.same();
             }
-            next = apply(context, message, target);
+            next = apply(context, message, delivery.content().trace(), target);
             writes = AkkaStash.isWriting(next);
             if (writes) {
                 return next;
@@ -263,12 +320,30 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                     && held == null
                     && count < TURN
                     && run.region.nowNanos() - begunNanos < TURN_NANOS;
-            delivery = run.region.handled(entity, lossOf(next), goesOn);
+            delivery = handled(lossOf(next), goesOn);
         }
         return next;
     }
 
-    private Behavior<Object> apply(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+    /**
+     * Returns whether an error may come with one message each time. Akka would end the process for
+     * it, and a stored message would then end one node after the other.
+     */
+    static boolean isOfMessage(Throwable thrown) {
+        return thrown instanceof LinkageError || thrown instanceof StackOverflowError;
+    }
+
+    private boolean take(Delivery<EntityMessage> delivery) {
+        boolean isTaken = run.region.take(entity, delivery);
+        if (isTaken && delivery.content() instanceof EntityMessage.Stored own) {
+            stored = own;
+        }
+        return isTaken;
+    }
+
+    private Behavior<Object> apply(
+            TypedActorContext<Object> context, Object message, String trace, ReceiveTarget<Object> target) {
+        Tracing.Scope scope = Tracing.enter(trace);
         try {
             Behavior<Object> next = Behavior.start(target.apply(context, message), context);
             if (!run.hasHandled) {
@@ -277,8 +352,14 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             return next;
         } catch (Throwable e) {
             Loss loss = run.busy().wasInterrupted() ? INTERRUPTED : Loss.unknown(Reason.MACHINE, Packing.describe(e));
-            run.region.handled(entity, loss, false);
+            boolean comesAgain = stored != null;
+            handled(loss, false);
+            if (comesAgain && isOfMessage(e)) {
+                throw new IllegalStateException("a reminder or a stored message has failed", e);
+            }
             throw e;
+        } finally {
+            scope.close();
         }
     }
 
@@ -318,7 +399,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             throw error;
         }
         if (writes) {
-            run.region.handled(entity, Loss.unknown(Reason.MACHINE, Packing.describe(thrown)), false);
+            handled(Loss.unknown(Reason.MACHINE, Packing.describe(thrown)), false);
         }
         WorkerType<?> type = run.region.type();
         Throwable printable = ListenerCalls.printable(thrown);

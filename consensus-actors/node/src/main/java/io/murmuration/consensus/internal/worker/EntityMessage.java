@@ -3,10 +3,13 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.durable.Ending;
+import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.entity.Item;
 import io.murmuration.consensus.entity.Link;
 import io.murmuration.consensus.entity.Loss;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * no other.
  */
 sealed interface EntityMessage {
+
+    /** Returns the context of its sender for {@link Tracing}; empty if there is none. */
+    default String trace() {
+        return "";
+    }
 
     /**
      * A message that has not left its node.
@@ -25,7 +33,8 @@ sealed interface EntityMessage {
     record Plain(
             Object message,
             @Nullable ActorRef<Object> replyTo,
-            @Nullable SlotRun origin) implements EntityMessage {}
+            @Nullable SlotRun origin,
+            String trace) implements EntityMessage {}
 
     /**
      * A message as its own serializer has written it.
@@ -33,10 +42,48 @@ sealed interface EntityMessage {
      * @param replyTo the path of its ask, if a node of milestone 4 sends or gets it; else empty
      */
     @SuppressWarnings("ArrayRecordComponent") // never changed
-    record Packed(int serializer, String manifest, byte[] bytes, String replyTo) implements EntityMessage {}
+    record Packed(int serializer, String manifest, byte[] bytes, String replyTo, String trace)
+            implements EntityMessage {
+
+        Packed(int serializer, String manifest, byte[] bytes, String replyTo) {
+            this(serializer, manifest, bytes, replyTo, "");
+        }
+    }
+
+    /** A message of a slot's courier. It is meant for that run of the slot, and never leaves. */
+    sealed interface OfCourier extends EntityMessage {
+
+        SlotRun run();
+
+        /** The first completion counts. */
+        CompletableFuture<Ending> ending();
+
+        default void end(Ending how) {
+            ending().complete(how);
+        }
+    }
+
+    /** A reminder or a stored message. */
+    record Stored(SlotRun run, Packed packed, Step.Settlement settlement, CompletableFuture<Ending> ending)
+            implements OfCourier {
+
+        @Override
+        public String trace() {
+            return packed.trace();
+        }
+    }
+
+    /** Starts an entity and keeps it alive. */
+    record Keep(SlotRun run, CompletableFuture<Ending> ending) implements OfCourier {}
 
     /** A message on its way out. Only the packed form travels on a link. */
-    record Outgoing(EntityMessage source, Packed packed) implements EntityMessage {}
+    record Outgoing(EntityMessage source, Packed packed) implements EntityMessage {
+
+        @Override
+        public String trace() {
+            return packed.trace();
+        }
+    }
 
     /** What {@link EntitySerializer} writes. */
     sealed interface Wire {}

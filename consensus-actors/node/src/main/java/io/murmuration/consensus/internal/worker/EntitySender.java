@@ -6,6 +6,7 @@ import akka.actor.typed.javadsl.Adapter;
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.internal.worker.EntityMessage.Plain;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** Passes the messages of the application's threads to the {@link LocalRegion}. Thread-safe. */
 public final class EntitySender<M> {
 
-    private static final int ID_BYTES = 512;
-
     private final ActorSystem<?> system;
     private final LocalRegion<M> region;
     private final AtomicLong asks = new AtomicLong();
@@ -31,16 +30,35 @@ public final class EntitySender<M> {
 
     /** Checks an id, and returns its slot. */
     public int slotOf(String id) {
-        Bytes bytes = Bytes.of(id);
-        if (bytes.isEmpty() || bytes.size() > ID_BYTES) {
-            throw new IllegalArgumentException(
-                    "the id of an entity must have 1 to " + ID_BYTES + " bytes, not " + bytes.size());
+        return Shards.slotOf(
+                checkName("the id of an entity", id, EntityKeys.ID_BYTES),
+                region.type().slots());
+    }
+
+    /** Checks a text that names something, and returns its bytes. */
+    static Bytes checkName(String what, String name, int mostBytes) {
+        Bytes bytes = Bytes.of(name);
+        if (bytes.isEmpty() || bytes.size() > mostBytes) {
+            throw new IllegalArgumentException(what + " must have 1 to " + mostBytes + " bytes, not " + bytes.size());
         }
-        // Two such ids could be one on another node.
-        if (!bytes.utf8().equals(id)) {
-            throw new IllegalArgumentException("the id of an entity contains half of a surrogate pair");
+        // Two such names could be one on another node.
+        if (!bytes.utf8().equals(name)) {
+            throw new IllegalArgumentException(what + " contains half of a surrogate pair");
         }
-        return Shards.slotOf(bytes, region.type().slots());
+        return bytes;
+    }
+
+    /** Stores a message, whose id is null if it has none. */
+    public CompletionStage<Void> send(String id, M message, @Nullable String messageId) {
+        if (messageId != null) {
+            checkName("the id of a message", messageId, EntityKeys.NAME_BYTES);
+        }
+        Objects.requireNonNull(message, "the message is null");
+        return store().send(id, Objects.requireNonNullElse(messageId, ""), message);
+    }
+
+    EntityStore store() {
+        return region.store();
     }
 
     public void tell(int slot, String id, M message) {
@@ -48,7 +66,11 @@ public final class EntitySender<M> {
     }
 
     private Plain plain(M message, @Nullable ActorRef<Object> replyTo) {
-        return new Plain(Objects.requireNonNull(message, "the message is null"), replyTo, Origin.currentRun());
+        return new Plain(
+                Objects.requireNonNull(message, "the message is null"),
+                replyTo,
+                Origin.currentRun(),
+                Tracing.current());
     }
 
     public <R> CompletionStage<R> ask(int slot, String id, Function<ActorRef<R>, M> message, Duration timeout) {

@@ -36,6 +36,7 @@ final class EntitySerializer extends SerializerWithStringManifest {
     private static final int RETURNED = 4;
     private static final int REPLY = 5;
     private static final int LEAVING = 6;
+    private static final int TRACED = 7;
 
     private static final List<Outcome> OUTCOMES = List.of(Outcome.values());
     private static final List<Reason> REASONS = List.of(Reason.values());
@@ -46,7 +47,11 @@ final class EntitySerializer extends SerializerWithStringManifest {
 
     /** Returns how many bytes a message and the id or name beside it take at most. */
     static int size(Packed packed, String name) {
-        return packed.bytes().length + 3 * (name.length() + packed.manifest().length());
+        return packed.bytes().length
+                + 3
+                        * (name.length()
+                                + packed.manifest().length()
+                                + packed.trace().length());
     }
 
     @Override
@@ -91,8 +96,12 @@ final class EntitySerializer extends SerializerWithStringManifest {
 
     private static void write(Output out, Item<EntityMessage> item) {
         if (item instanceof Item.Send<EntityMessage> send) {
-            out.u1(SEND).i8(send.number()).i4(send.slot()).i8(send.token()).flag(send.urgent());
-            write(out.text(send.id()), send.content());
+            String trace = send.content().trace();
+            out.u1(trace.isEmpty() ? SEND : TRACED).i8(send.number()).i4(send.slot());
+            write(out.i8(send.token()).flag(send.urgent()).text(send.id()), send.content());
+            if (!trace.isEmpty()) {
+                out.text(trace);
+            }
         } else if (item instanceof Item.Settled<EntityMessage> settled) {
             Loss loss = settled.loss();
             out.u1(loss == null ? HANDLED : LOST).i8(settled.number());
@@ -154,6 +163,7 @@ final class EntitySerializer extends SerializerWithStringManifest {
     private static Item<EntityMessage> item(Input in) {
         return switch (in.u1()) {
             case SEND -> new Item.Send<>(in.i8(), in.i4(), in.i8(), in.flag(), in.text(), packed(in, false));
+            case TRACED -> new Item.Send<>(in.i8(), in.i4(), in.i8(), in.flag(), in.text(), traced(in));
             case HANDLED -> new Item.Settled<>(in.i8(), null);
             case LOST -> new Item.Settled<>(in.i8(), loss(in));
             case RETURNED -> new Item.Returned<>(in.i8());
@@ -173,6 +183,11 @@ final class EntitySerializer extends SerializerWithStringManifest {
         int slot = in.i4();
         long token = in.i8();
         return in.flag() ? new Envelope(slot, token, in.text(), packed(in, true)) : Envelope.marker(slot, token);
+    }
+
+    private static Packed traced(Input in) {
+        Packed packed = packed(in, false);
+        return new Packed(packed.serializer(), packed.manifest(), packed.bytes(), "", in.text());
     }
 
     private static Packed packed(Input in, boolean hasAsker) {

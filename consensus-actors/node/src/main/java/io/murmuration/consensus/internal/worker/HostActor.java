@@ -101,7 +101,10 @@ final class HostActor extends AbstractBehavior<Object> {
     private void spawn(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity) {
         try {
             tryDispatcher();
-            ActorRef<Object> actor = getContext().spawn(EntityGuard.create(run, entity), nameOf(entity.id()), props);
+            Behavior<Object> life = region.type().durability() == null
+                    ? EntityGuard.create(run, entity)
+                    : DurableActor.create(run, entity);
+            ActorRef<Object> actor = getContext().spawn(life, nameOf(entity.id()), props);
             getContext().watchWith(actor, entity);
             region.spawned(entity, actor);
         } catch (RuntimeException e) {

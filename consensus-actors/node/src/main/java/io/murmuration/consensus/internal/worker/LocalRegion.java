@@ -5,8 +5,9 @@ import akka.actor.InternalActorRef;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
-import io.murmuration.consensus.Leadership;
+import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.entity.Delivery;
 import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Item;
@@ -15,6 +16,8 @@ import io.murmuration.consensus.entity.LinkReports;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.entity.Urgency;
+import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.worker.EntityMessage.Batch;
 import io.murmuration.consensus.internal.worker.EntityMessage.Failure;
 import io.murmuration.consensus.internal.worker.EntityMessage.LinkFrame;
@@ -69,6 +72,7 @@ final class LocalRegion<M> {
     private final OldProtocol old;
     private final WorkerReports reports;
     private final WorkerRuns runs;
+    private final EntityStore store;
     private final Map<Integer, SlotRun> running = new HashMap<>();
     private final Map<String, ActorRef<Object>> resolved = BoundedMap.firstInFirstOut(RESOLVED);
 
@@ -90,7 +94,8 @@ final class LocalRegion<M> {
     private boolean sendsNoMore;
     private volatile boolean isClosed;
 
-    LocalRegion(WorkerType<M> type, WorkerNode node, Slots slots) {
+    LocalRegion(WorkerType<M> type, WorkerNode node, Slots slots, GroupClient client) {
+        store = new EntityStore(type, node, client);
         this.type = type;
         this.node = node;
         this.slots = slots;
@@ -112,7 +117,7 @@ final class LocalRegion<M> {
     private ActorRef<Object> proxy(int slot) {
         String id = Region.workerId(slot);
         return Places.register(node.system(), name + "-" + slot, message -> {
-            Plain plain = new Plain(message, null, Origin.currentRun());
+            Plain plain = new Plain(message, null, Origin.currentRun(), Tracing.current());
             if (type.type().isInstance(message)) {
                 send(slot, id, plain);
             } else {
@@ -140,6 +145,14 @@ final class LocalRegion<M> {
 
     WorkerReports reports() {
         return reports;
+    }
+
+    Timing timing() {
+        return node.timing();
+    }
+
+    EntityStore store() {
+        return store;
     }
 
     WorkerRuns runs() {
@@ -178,7 +191,12 @@ final class LocalRegion<M> {
     }
 
     private void ended(int slot, EntityMessage message, @Nullable Loss loss) {
-        if (loss != null) {
+        if (message instanceof EntityMessage.OfCourier own) {
+            // The actor has ended it already, or will, unless it has never come to that.
+            if (loss != null) {
+                own.end(Ending.postponed(loss));
+            }
+        } else if (loss != null) {
             lost(slot, message, loss);
         }
         if (message instanceof Packed packed) {
@@ -245,8 +263,59 @@ final class LocalRegion<M> {
         return region.reply(question, asker, reply, EntitySerializer.size(reply, asker), node.nowNanos());
     }
 
-    synchronized void passivate(Entity<EntityMessage, ActorRef<Object>> entity) {
-        region.passivate(entity, node.nowNanos());
+    /** Stops an entity, which is then kept alive no longer. */
+    void passivate(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity, EntityContext context) {
+        // An entity that is told to stop for a move stays alive elsewhere, however it stops.
+        boolean wasStopping = entity.isStopping();
+        boolean wasKept = !wasStopping && (run.ceasesToKeep(entity.id()) || entity.isKept());
+        SlotCourier courier = run.courier;
+        if (!wasStopping && courier != null) {
+            courier.passivated(context, wasKept);
+        }
+        synchronized (this) {
+            region.passivate(entity, node.nowNanos());
+        }
+    }
+
+    /** An entity is kept alive no longer. That is no message, since it must not start a life. */
+    synchronized void release(SlotRun run, String id) {
+        if (running.get(run.slot) == run) {
+            region.release(run.slot, id, node.nowNanos());
+        }
+    }
+
+    /**
+     * Handles a message that is not for the application: one that keeps the entity alive, or that
+     * the courier of an earlier run has sent. Returns whether it was one.
+     */
+    boolean isForCourier(SlotRun run, Entity<EntityMessage, ActorRef<Object>> entity, Delivery<EntityMessage> message) {
+        if (!(message.content() instanceof EntityMessage.OfCourier own)
+                || (own instanceof EntityMessage.Stored && own.run() == run)) {
+            return false;
+        }
+        synchronized (this) {
+            if (region.take(entity, message)) {
+                if (own instanceof EntityMessage.Keep keep && keep.run() == run) {
+                    region.keep(entity, true, node.nowNanos());
+                }
+                own.end(Ending.SETTLED);
+                region.handled(entity, null, node.nowNanos());
+            }
+        }
+        return true;
+    }
+
+    synchronized long arrivals() {
+        return region.arrivals();
+    }
+
+    /** Drops what the courier of a run has sent and no actor has begun. */
+    synchronized void dropWaiting(SlotRun run, Loss loss) {
+        region.dropWaiting(
+                run.slot,
+                each -> each instanceof EntityMessage.OfCourier own && own.run() == run,
+                loss,
+                node.nowNanos());
     }
 
     synchronized void asks(Entity<EntityMessage, ActorRef<Object>> entity, boolean isAsking) {
@@ -291,6 +360,10 @@ final class LocalRegion<M> {
     }
 
     synchronized void ended(Entity<EntityMessage, ActorRef<Object>> entity) {
+        SlotRun run = running.get(entity.slot());
+        if (run != null) {
+            run.ended(entity);
+        }
         region.ended(entity, node.nowNanos());
     }
 
@@ -364,11 +437,12 @@ final class LocalRegion<M> {
     }
 
     /** @param again whether the slot's worker has ended by itself before */
-    synchronized void startSlot(int slot, Leadership leadership, boolean again) {
-        running.put(slot, new SlotRun(this, slot, leadership));
+    synchronized void startSlot(SlotRun run, boolean again) {
+        int slot = run.slot;
+        running.put(slot, run);
         runs.started(again);
         unreachable.remove(slot);
-        region.startSlot(slot, leadership.epoch(), node.nowNanos());
+        region.startSlot(slot, run.leadership.epoch(), node.nowNanos());
     }
 
     synchronized void stopSlot(int slot, Duration within) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberWatch implements MembershipListener {
 
+    private static final String VERSION = "app-version";
+    private static final String DRAINED = "drained";
+
     private record Own(Map<String, String> tags, boolean hasLeft) {}
 
     private final Membership membership;
@@ -96,7 +99,7 @@ final class MemberWatch implements MembershipListener {
         if (members.isEmpty()) {
             byAddress.remove(address);
         }
-        return members.isEmpty() || members.containsValue(true) ? suspected.remove(address) : suspected.add(address);
+        return (members.isEmpty() || members.containsValue(true)) ? suspected.remove(address) : suspected.add(address);
     }
 
     private Own own(MembershipView now) {
@@ -112,7 +115,15 @@ final class MemberWatch implements MembershipListener {
         if (now.hasLeft()) {
             return "this node has left the membership";
         }
+        if ("true".equals(now.tags().get(DRAINED))) {
+            return "this node has the tag " + DRAINED + "=true";
+        }
         return settings.admits(now.tags()) ? "" : "this node no longer has the tag";
+    }
+
+    /** Returns the version of this node's application; empty if it was given none. */
+    String version() {
+        return own.tags().getOrDefault(VERSION, "");
     }
 
     /** @param path of an actor, or the address of a node's actors */

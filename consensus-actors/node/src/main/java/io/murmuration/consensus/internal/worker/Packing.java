@@ -6,6 +6,7 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
 import akka.serialization.Serializers;
 import com.typesafe.config.Config;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.worker.EntityMessage.Outgoing;
@@ -31,6 +32,10 @@ final class Packing {
 
         Loss ofMessage() {
             return Loss.dropped(reason, String.valueOf(getMessage()));
+        }
+
+        CoordinationException exception() {
+            return CoordinationException.refused(reason, String.valueOf(getMessage()));
         }
 
         /** The message was handled, so it must not be taken for one that is safe to repeat. */
@@ -62,7 +67,7 @@ final class Packing {
     }
 
     /** @param name the id or asker that travels with it */
-    Packed pack(Object message, String name) throws Refused {
+    Packed pack(Object message, String name, String trace) throws Refused {
         Packed packed;
         try {
             Serializer serializer = serialization.findSerializerFor(message);
@@ -70,7 +75,8 @@ final class Packing {
                     serializer.identifier(),
                     Objects.requireNonNull(Serializers.manifestFor(serializer, message), "its manifest is null"),
                     Objects.requireNonNull(serialization.serialize(message).get(), "its serializer returned null"),
-                    "");
+                    "",
+                    trace);
         } catch (Throwable e) {
             throw new Refused(
                     Reason.MALFORMED,
@@ -92,6 +98,8 @@ final class Packing {
     <T> T open(EntityMessage content, Class<T> type) throws Refused {
         if (content instanceof Outgoing outgoing) {
             return open(outgoing.source(), type);
+        } else if (content instanceof EntityMessage.Stored stored) {
+            return open(stored.packed(), type);
         }
         try {
             Object message = content instanceof Packed packed

@@ -12,6 +12,7 @@ import io.murmuration.consensus.internal.election.LeaderElector;
 import io.murmuration.consensus.internal.lock.ElectionWatch;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
+import io.murmuration.consensus.worker.AppVersion;
 import io.murmuration.consensus.worker.SlotAssignment;
 import io.murmuration.consensus.worker.WorkerLocation;
 import java.time.Duration;
@@ -75,7 +76,7 @@ final class Placement implements LocalRegion.Slots {
         this.type = type;
         this.node = node;
         serial = new SerialExecutor(node.own());
-        region = new LocalRegion<>(type, node, this);
+        region = new LocalRegion<>(type, node, this, context.store());
         description = new WorkerDescription(context, type.name(), type.description(), stopping);
         kv = new Kv(context.store());
         Duration ttl = context.sessions().ttl();
@@ -94,7 +95,7 @@ final class Placement implements LocalRegion.Slots {
 
     /** Registers the description, and begins when the store has taken it. */
     void start() {
-        description.prepare(linkReports.entry(ownObstacle().isEmpty()).text());
+        description.prepare(roster.text(ownObstacle().isEmpty(), node.version()));
         description.start(conflict -> serial.execute(() -> onVerdict(conflict)));
         node.timing().after(TICK, () -> serial.execute(this::tick));
     }
@@ -165,6 +166,11 @@ final class Placement implements LocalRegion.Slots {
             return;
         }
         node.timing().after(TICK, () -> serial.execute(this::tick));
+        region.reports()
+                .late(elections.values().stream()
+                        .mapToLong(SlotElection::tick)
+                        .max()
+                        .orElse(0));
         List<String> now = region.tick(linkReports, patienceTicks);
         for (String place : now) {
             if (!silent.contains(place)) {
@@ -177,7 +183,7 @@ final class Placement implements LocalRegion.Slots {
         }
         silent = now;
         if (leaving == null) {
-            roster.exchange(ownObstacle().isEmpty());
+            roster.exchange(ownObstacle().isEmpty(), node.version());
         }
         follow();
         if (members != null) {
@@ -358,6 +364,11 @@ final class Placement implements LocalRegion.Slots {
         @Override
         public void unreadable(String why) {
             LOG.error("slot assignment not readable: worker={} reason={}", type.name(), why);
+        }
+
+        @Override
+        public @Nullable AppVersion versionOf(long session) {
+            return roster.versionOf(session);
         }
 
         @Override

@@ -129,7 +129,7 @@ final class Replies {
         public void $bang(Object reply, akka.actor.@Nullable ActorRef sender) {
             Packed packed = null;
             try {
-                packed = packing.pack(reply, name);
+                packed = packing.pack(reply, name, "");
             } catch (Packing.Refused refused) {
                 // Akka may have a stream for large messages, and reports one that it drops.
                 if (refused.ofReply().reason() != Reason.TOO_LARGE) {

@@ -10,8 +10,11 @@ import io.murmuration.consensus.entity.LinkReports;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.PagedRead;
 import io.murmuration.consensus.internal.client.RangeFollower;
+import io.murmuration.consensus.worker.AppVersion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries the {@link LinkReports} of one worker through the store, since the links themselves may
- * be what fails. The entry of a node is the value of its key for the {@link WorkerDescription}.
- * Only its owner uses it.
+ * be what fails. The entry of a node is the value of its key for the {@link WorkerDescription}. Its
+ * last line is the {@link AppVersion}. Only its owner uses it.
  */
 final class Roster implements RangeFollower.Copy {
 
@@ -32,6 +35,7 @@ final class Roster implements RangeFollower.Copy {
     private final Executor owner;
     private final RangeFollower follower;
     private final SortedMap<Bytes, KeyValue> entries = new TreeMap<>();
+    private final Map<Long, AppVersion> versions = new HashMap<>();
     private boolean hasChanged;
     private boolean writes;
 
@@ -60,7 +64,8 @@ final class Roster implements RangeFollower.Copy {
         return PagedRead.read(kv, range).thenApply(whole -> {
             owner.execute(() -> {
                 entries.clear();
-                whole.entries().forEach(entry -> entries.put(entry.key(), entry));
+                versions.clear();
+                whole.entries().forEach(entry -> take(entry.key(), entry));
                 hasChanged = true;
             });
             return whole.revision();
@@ -71,10 +76,32 @@ final class Roster implements RangeFollower.Copy {
     public void changed(WatchEvent.Changed changed) {
         owner.execute(() -> {
             for (WatchEvent.Change change : changed.changes()) {
-                entries.compute(change.entry().key(), (key, before) -> change.isDelete() ? null : change.entry());
+                take(change.entry().key(), change.isDelete() ? null : change.entry());
             }
             hasChanged = true;
         });
+    }
+
+    private void take(Bytes key, @Nullable KeyValue entry) {
+        KeyValue before = entry == null ? entries.remove(key) : entries.put(key, entry);
+        if (before != null) {
+            versions.remove(before.session());
+        }
+        if (entry != null) {
+            versions.compute(
+                    entry.session(),
+                    (session, none) -> AppVersion.find(entry.value().utf8()));
+        }
+    }
+
+    @Nullable
+    AppVersion versionOf(long session) {
+        return versions.get(session);
+    }
+
+    /** Returns the entry of this node. */
+    String text(boolean isCandidate, String version) {
+        return reports.entry(isCandidate).text() + "\n" + version;
     }
 
     /** A client whose user lacks the right takes no part. */
@@ -86,7 +113,7 @@ final class Roster implements RangeFollower.Copy {
     /**
      * Passes the entries of all nodes to the reports, and writes that of this node if it differs.
      */
-    void exchange(boolean isCandidate) {
+    void exchange(boolean isCandidate, String version) {
         LinkReports.Entry wanted = reports.entry(isCandidate);
         if (hasChanged) {
             hasChanged = false;
@@ -101,7 +128,7 @@ final class Roster implements RangeFollower.Copy {
             }
             reports.seen(all);
         }
-        String text = wanted.text();
+        String text = text(isCandidate, version);
         description.prepare(text);
         KeyValue stored = own;
         if (stored != null && !writes && !stored.value().utf8().equals(text)) {

@@ -48,6 +48,8 @@ final class Serializing {
             Reason.MALFORMED,
             "its serializer has not returned within " + HANGING_TICKS * Region.TICK_NANOS / 1_000_000_000 + " s");
 
+    private static final Loss MOVED = Loss.dropped(Reason.UNAVAILABLE, "its slot has moved");
+
     private final Object lock;
     private final Region<EntityMessage, ActorRef<Object>> region;
     private final WorkerNode node;
@@ -155,9 +157,13 @@ final class Serializing {
 
         private void pack(Message<EntityMessage> next) {
             EntityMessage content = next.content();
+            if (content instanceof EntityMessage.OfCourier) {
+                finish(() -> region.notPacked(next, MOVED, node.nowNanos()));
+                return;
+            }
             try {
                 Packed packed = content instanceof Plain plain
-                        ? node.packing().pack(plain.message(), next.id())
+                        ? node.packing().pack(plain.message(), next.id(), plain.trace())
                         : (Packed) content;
                 int bytes = EntitySerializer.size(packed, next.id());
                 finish(() -> region.packed(next, new Outgoing(content, packed), bytes, node.nowNanos()));

@@ -38,6 +38,9 @@ final class SlotElection implements LeaderElector.Work {
     /** The leadership whose start was reported, and whose stop was not. */
     private @Nullable Leadership here;
 
+    /** That of the last run; null for a worker. */
+    private @Nullable SlotCourier courier;
+
     private Runnable cancelWarning = () -> {};
 
     SlotElection(LocalRegion<?> region, int slot, WorkerNode node, LeaderElector.Context context, Executor owner) {
@@ -74,6 +77,11 @@ final class SlotElection implements LeaderElector.Work {
         run(() -> candidate.elector().resign(resignation));
     }
 
+    /** Returns for how long a reminder or a stored message of the slot has been waiting. */
+    long tick() {
+        return courier == null ? 0 : courier.tick();
+    }
+
     /** This node stops, and interrupts its actors after this time. */
     void cutDeadline(Duration within) {
         deadline = within.compareTo(deadline) < 0 ? within : deadline;
@@ -82,6 +90,9 @@ final class SlotElection implements LeaderElector.Work {
     /** The actors of a run have ended. */
     void stopped(SlotRun ended) {
         cancelWarning.run();
+        if (ended.courier != null) {
+            ended.courier.ended();
+        }
         if (ended.hasHandled && region.hasBacklog(slot)) {
             // One bad message among many must not slow the others down more and more.
             candidate.elector().progressed();
@@ -97,7 +108,13 @@ final class SlotElection implements LeaderElector.Work {
             log("worker started: worker={} token={}", type.nameOf(slot), leadership.epoch());
             region.reports().tell(new WorkerEvent.Started(type.nameOf(slot), leadership.epoch()));
         }
-        region.startSlot(slot, leadership, again);
+        SlotRun run = new SlotRun(region, slot, leadership);
+        courier = type.isEntities() ? new SlotCourier(run, node, owner) : null;
+        run.courier = courier;
+        region.startSlot(run, again);
+        if (courier != null) {
+            courier.start();
+        }
     }
 
     @Override
@@ -107,6 +124,9 @@ final class SlotElection implements LeaderElector.Work {
             return;
         }
         here = null;
+        if (courier != null) {
+            courier.close();
+        }
         log("worker stopping: worker={} token={} reason={}", type.nameOf(slot), leadership.epoch(), why);
         region.reports().tell(new WorkerEvent.Stopped(type.nameOf(slot), leadership.epoch(), why));
         long validNanos = Math.max(0, leadership.validUntilNanos() - node.nowNanos());

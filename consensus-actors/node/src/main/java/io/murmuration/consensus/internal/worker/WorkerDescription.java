@@ -4,12 +4,14 @@ import io.murmuration.consensus.Session;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.OpResult;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.TxnResult;
+import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.SharedSession;
 import io.murmuration.consensus.internal.election.LeaderElector;
@@ -182,19 +184,23 @@ final class WorkerDescription {
         return node.store().command(() -> StoreCodec.encodeDescription(txn), StoreCodec::decodeTxnResult);
     }
 
+    /** Without a description, only messages that were stored for other slots keep one out. */
     private static String found(TxnResult result) {
-        return ((OpResult.Found) result.results().get(0))
-                .entries()
-                .get(0)
-                .value()
-                .utf8();
+        List<KeyValue> stored = ((OpResult.Found) result.results().get(0)).entries();
+        return stored.isEmpty()
+                ? "entities with another number of slots, for which messages are stored"
+                : stored.get(0).value().utf8();
     }
 
     /** Returns how a description conflicts with an earlier one; empty if they are equal. */
     static String conflict(String name, String wanted, String agreed) {
+        int slots = EntityKeys.slotsOf(agreed);
         return wanted.equals(agreed)
                 ? ""
                 : "worker '" + name + "' is described as " + wanted + " here, and was described before as " + agreed
-                        + ": rename one of them, or make both descriptions the same";
+                        + ": rename one of them, or make both descriptions the same"
+                        + (slots == 0 || slots == EntityKeys.slotsOf(wanted)
+                                ? ""
+                                : "; the number of slots also stays while reminders or messages are stored");
     }
 }

@@ -6,7 +6,9 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Adapter;
 import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.worker.AppVersion;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import io.murmuration.security.internal.BoundedMap;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /** The parts that all regions of one node share, made with the first region. Thread-safe. */
 final class WorkerNode {
@@ -25,6 +28,8 @@ final class WorkerNode {
 
     private final ActorSystem<?> system;
     private final Timing timing;
+    private final LongSupplier wallMicros;
+    private final long startedMillis;
     private final Executor own;
     private final Executor serializers;
     private final Packing packing;
@@ -41,6 +46,8 @@ final class WorkerNode {
     WorkerNode(ActorSystem<?> system, Timing timing) {
         this.system = system;
         this.timing = timing;
+        wallMicros = Surroundings.of(system).wallMicros();
+        startedMillis = wallMillis();
         own = OwnDispatcher.of(system);
         serializers = system.dispatchers().lookup(DispatcherSelector.fromConfig(SERIALIZERS));
         packing = new Packing(system);
@@ -118,6 +125,15 @@ final class WorkerNode {
 
     long nowNanos() {
         return timing.nowNanos();
+    }
+
+    /** Returns the {@link AppVersion#word} of this node. */
+    String version() {
+        return AppVersion.word(members.version(), startedMillis);
+    }
+
+    long wallMillis() {
+        return wallMicros.getAsLong() / 1_000;
     }
 
     /** Returns the toolkit's own threads. */

@@ -8,6 +8,7 @@ import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -29,6 +30,11 @@ final class WorkerReports {
 
     private static final Logger LOG = LoggerFactory.getLogger(WorkerReports.class);
 
+    /** What has been due for so long is logged, once in so many ticks. */
+    private static final long LATE_MILLIS = 10_000;
+
+    private static final int WARNING_TICKS = 120;
+
     private final WorkerType<?> type;
 
     /** The listener is code of the application, so nothing of ours waits for it. */
@@ -39,6 +45,10 @@ final class WorkerReports {
     private long unknown;
     private int unfinished;
     private String lastUnfinished = "";
+    private long setAside;
+    private long lateMillis;
+    private String lastPostponed = "";
+    private int ticksToWarning;
     private volatile EntityStats stats;
 
     WorkerReports(WorkerType<?> type, Executor application) {
@@ -78,7 +88,46 @@ final class WorkerReports {
                 region.waiting(),
                 dropped,
                 refusal,
-                unknown);
+                unknown,
+                setAside,
+                Duration.ofMillis(lateMillis));
+    }
+
+    /** @param isTick whether only one tick of a repeated reminder is given up */
+    void setAside(String id, String why, boolean isTick) {
+        synchronized (this) {
+            setAside++;
+        }
+        LOG.error(
+                "{}: entities={} id={} reason={}",
+                isTick ? "tick of a reminder left out" : "stored message set aside, see `murmuration entity dead`",
+                type.name(),
+                ShownText.one(id),
+                ShownText.one(why));
+        tell(new WorkerEvent.SetAside(type.name(), id, why));
+    }
+
+    /** Notes why a reminder or a stored message has to wait. */
+    synchronized void postponed(String id, String why) {
+        lastPostponed = "entity '" + id + "': " + why;
+    }
+
+    /** Takes, with each tick, for how long the oldest of them has been due. */
+    synchronized void late(long millis) {
+        lateMillis = millis;
+        ticksToWarning = Math.max(0, ticksToWarning - 1);
+        if (millis < LATE_MILLIS) {
+            lastPostponed = millis == 0 ? "" : lastPostponed;
+        } else if (ticksToWarning == 0) {
+            ticksToWarning = WARNING_TICKS;
+            LOG.warn(
+                    "reminders or stored messages wait: entities={} for={} s reason={}",
+                    type.name(),
+                    millis / 1_000,
+                    lastPostponed.isEmpty()
+                            ? "their entities are slow, or many are due"
+                            : ShownText.one(lastPostponed));
+        }
     }
 
     EntityStats stats() {

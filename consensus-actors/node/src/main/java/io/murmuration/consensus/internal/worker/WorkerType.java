@@ -4,14 +4,19 @@ import akka.actor.typed.Behavior;
 import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.Shards;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.entity.Region;
 import io.murmuration.consensus.internal.client.Timing;
 import java.time.Duration;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A singleton, a sharded worker or a type of entities. All three have slots, and actors with ids.
  * The id of a worker is the number of its slot.
+ *
+ * @param quotaBytes for what its entities store; 0 = a quarter of the store's quota
+ * @param durability runs in place of the behavior; null unless its entities are durable
  */
 public record WorkerType<M>(
         Kind kind,
@@ -21,7 +26,9 @@ public record WorkerType<M>(
         Function<EntityContext, Behavior<M>> behavior,
         WorkerSettings<M> settings,
         Duration idleTimeout,
-        int maxActive) {
+        int maxActive,
+        long quotaBytes,
+        @Nullable Durability<M, ?> durability) {
 
     /** Which of the three it is. */
     public enum Kind {
@@ -41,7 +48,8 @@ public record WorkerType<M>(
     /** Returns a singleton. */
     public static <M> WorkerType<M> singleton(
             String name, Class<M> type, Function<EntityContext, Behavior<M>> behavior, WorkerSettings<M> settings) {
-        return new WorkerType<>(Kind.SINGLETON, name, type, 1, behavior, settings, Timing.FARTHEST, Integer.MAX_VALUE);
+        return new WorkerType<>(
+                Kind.SINGLETON, name, type, 1, behavior, settings, Timing.FARTHEST, Integer.MAX_VALUE, 0, null);
     }
 
     /** Returns a sharded worker. */
@@ -52,7 +60,7 @@ public record WorkerType<M>(
             Function<EntityContext, Behavior<M>> behavior,
             WorkerSettings<M> settings) {
         return new WorkerType<>(
-                Kind.SHARDED, name, type, slots, behavior, settings, Timing.FARTHEST, Integer.MAX_VALUE);
+                Kind.SHARDED, name, type, slots, behavior, settings, Timing.FARTHEST, Integer.MAX_VALUE, 0, null);
     }
 
     boolean isEntities() {
@@ -64,9 +72,10 @@ public record WorkerType<M>(
         return switch (kind) {
                     case SINGLETON -> "a singleton of ";
                     case SHARDED -> "a worker of " + slots + " slots of ";
-                    case ENTITIES -> "entities in " + slots + " slots of ";
+                    case ENTITIES -> EntityKeys.described(slots);
                 }
-                + settings.typeName();
+                + settings.typeName()
+                + (durability == null ? "" : EntityKeys.DURABLE);
     }
 
     String election(int slot) {

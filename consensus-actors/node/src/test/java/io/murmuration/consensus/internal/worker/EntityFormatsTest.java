@@ -66,6 +66,13 @@ class EntityFormatsTest {
                 new Item.Reply<>("asker", bare),
                 new Item.Leaving<>());
         add(formats, "items", "L", new LinkFrame("place", new Link.Frame<>(1, 2, 3, 4, 5, 6, Link.Kind.PLAIN, items)));
+        Item<EntityMessage> traced =
+                new Item.Send<>(9, 5, 77, false, "Zoë", new Packed(33, "Add", new byte[] {1}, "", "traceparent:x"));
+        add(
+                formats,
+                "traced",
+                "L",
+                new LinkFrame("place", new Link.Frame<>(1, 2, 3, 4, 5, 6, Link.Kind.PLAIN, List.of(traced))));
         for (Link.Kind kind : Link.Kind.values()) {
             add(
                     formats,

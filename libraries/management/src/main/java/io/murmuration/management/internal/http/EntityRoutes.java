@@ -81,6 +81,8 @@ final class EntityRoutes {
                 .put("waiting", stats.waiting())
                 .put("dropped", stats.dropped())
                 .put("refusal", stats.refusal())
-                .put("unknown", stats.unknown());
+                .put("unknown", stats.unknown())
+                .put("set_aside", stats.setAside())
+                .put("late_ms", stats.late().toMillis());
     }
 }

@@ -138,6 +138,12 @@ final class Routes {
         store("POST", "/elections/resign", SMALL, ELECTION, ElectionRoutes::resign);
         store("POST", "/singletons/hand-over", SMALL, WORKER, ElectionRoutes::handOver);
         store("GET", "/entities", LARGE, BY_STORE, entities::list);
+        store("GET", "/entities/states", LARGE, BY_STORE, StoredEntityRoutes::states);
+        store("GET", "/entities/state", LARGE, BY_STORE, StoredEntityRoutes::state);
+        store("DELETE", "/entities/state", SMALL, BY_STORE, StoredEntityRoutes::delete);
+        store("GET", "/entities/dead", LARGE, BY_STORE, StoredEntityRoutes::dead);
+        store("POST", "/entities/dead", SMALL, BY_STORE, StoredEntityRoutes::retryDead);
+        store("DELETE", "/entities/dead", SMALL, BY_STORE, StoredEntityRoutes::deleteDead);
 
         store("GET", "/queues", LARGE, BY_STORE, QueueRoutes::list);
         store("POST", "/queues", SMALL, BY_STORE, QueueRoutes::put);

@@ -4,7 +4,9 @@ import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.job.JobHistory;
 import io.murmuration.consensus.lock.LockEntry;
@@ -25,9 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * Finds the work that does not get done: slots that run nowhere, actors that outlived their node,
- * types of entities that are refused, jobs that fail, subscribers that are stuck, services without
- * an instance, and old copies of sites. It reads the store on a thread of its own, and only when it
- * is asked.
+ * types of entities that are refused or late, jobs that fail, subscribers that are stuck, services
+ * without an instance, and old copies of sites. It reads the store on a thread of its own, and only
+ * when it is asked.
  */
 final class StuckWork {
 
@@ -50,6 +52,7 @@ final class StuckWork {
     /** A job is named when it is overdue for so long. */
     private static final Duration OVERDUE = Duration.ofSeconds(5);
 
+    private static final Duration LATE = Duration.ofSeconds(30);
     private static final int PAGE = 200;
     private static final String NOT_SEEN = " has messages waiting, and has not been seen to handle one.";
 
@@ -130,6 +133,7 @@ final class StuckWork {
         boolean mayMove = false;
         for (SlotPlaces type : SlotPlaces.read(store, store, "")) {
             type.outlived().keySet().forEach(place -> found.add(outlived("A slot of ", type.name(), place)));
+            addDead(store, type.name(), found);
             BitSet slots = type.unplaced();
             if (!type.isInUse() || slots.isEmpty()) {
                 continue;
@@ -170,14 +174,28 @@ final class StuckWork {
                         + " run beside that actor: murmuration lease revoke " + StoreJson.hex(place.lease()));
     }
 
-    /** Only the node that is refused knows it. */
+    /** Only the node that is refused, or has the late slot, knows it. */
     private static void addRefusals(ClusterStore store, List<Trouble> found) {
         for (EntityStats type : store.coordination().entityStats()) {
             if (!type.refusal().isEmpty()) {
                 found.add(new Trouble(
                         "The entities of " + type.name() + " are refused on this node.",
                         "Other nodes describe them differently. See how: murmuration entities " + words(type.name())));
+            } else if (type.late().compareTo(LATE) >= 0) {
+                found.add(new Trouble(
+                        "Reminders or stored messages of " + type.name() + " are late.",
+                        "The log of this node says why. See how many wait: murmuration entity list "
+                                + words(type.name())));
             }
+        }
+    }
+
+    private static void addDead(ClusterStore store, String type, List<Trouble> found) throws InterruptedException {
+        Op.Range all = new Op.Range(KeyRange.prefix(new EntityKeys(type).dead()), 0, 0, true, true, false);
+        if (StoreRoutes.await(store.find(all, ReadMode.LINEARIZABLE)).count() > 0) {
+            found.add(new Trouble(
+                    "Messages for " + type + " have failed too often.",
+                    "See why: murmuration entity dead " + words(type)));
         }
     }
 

@@ -43,6 +43,14 @@ final class EntityMetrics {
                         "Messages of this node that may have been handled or not",
                         EntityStats::unknown),
                 first.gauge(
+                        "murmuration_entity_stored_late_seconds",
+                        "For how long the oldest reminder or stored message of this node's slots has been due",
+                        each -> each.late().toMillis() / 1e3),
+                first.counter(
+                        "murmuration_entity_stored_set_aside_total",
+                        "Reminders and stored messages that have failed too often on this node",
+                        EntityStats::setAside),
+                first.gauge(
                         "murmuration_entity_type_refused",
                         "1 if the store has another description of the type than this node, else 0",
                         each -> each.refusal().isEmpty() ? 0 : 1),

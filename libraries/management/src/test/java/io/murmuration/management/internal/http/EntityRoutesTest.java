@@ -73,7 +73,7 @@ class EntityRoutesTest {
                 "{self:alpha,types:[{name:cart,kind:entities,in_use:true,slots:8,unplaced:0,"
                         + "nodes:[{node:alpha,slots:8}]}],"
                         + "here:[{name:cart,slots:8,unplaced:0,active:2,started:2,waiting:0,dropped:0,refusal:,"
-                        + "unknown:0}],workers:[]}");
+                        + "unknown:0,set_aside:0,late_ms:0}],workers:[]}");
         until(
                 EntityRoutesTest::metrics,
                 "murmuration_entity_slots_here{type=\"cart\"} 8",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.management.internal.http.Metric;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,8 @@ class EntityMetricsTest {
     @Test
     void eachFigureHasItsMetricForTheFirstHundredTypes() {
         List<Metric> metrics = EntityMetrics.of(IntStream.range(0, 130)
-                .mapToObj(i -> new EntityStats("t" + i, 256, 2, 3, 4, 5, 6, 7, "differs", 8))
+                .mapToObj(i ->
+                        new EntityStats("t" + i, 256, 2, 3, 4, 5, 6, 7, "differs", 8, 9, Duration.ofMillis(10_500)))
                 .toList());
 
         assertThat(metrics)
@@ -28,6 +30,8 @@ class EntityMetricsTest {
                         "murmuration_entity_messages_waiting 100 of 6",
                         "murmuration_entity_messages_dropped_total 100 of 7",
                         "murmuration_entity_messages_unknown_total 100 of 8",
+                        "murmuration_entity_stored_late_seconds 100 of 10",
+                        "murmuration_entity_stored_set_aside_total 100 of 9",
                         "murmuration_entity_type_refused 100 of 1",
                         "murmuration_entity_types_left_out 1 of 30");
     }

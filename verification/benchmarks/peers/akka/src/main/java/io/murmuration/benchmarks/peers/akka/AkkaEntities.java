@@ -6,9 +6,13 @@ import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.cluster.typed.ClusterSingleton;
 import akka.cluster.typed.SingletonActor;
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.murmuration.benchmarks.entities.Echo;
 import io.murmuration.benchmarks.entities.EntityHost;
+import java.io.IOException;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member of Akka Cluster with sharding and a singleton. It has the default settings, which stop
@@ -37,16 +41,27 @@ final class AkkaEntities {
             ]
             """.formatted(EntityHost.NODES, EntityHost.SLOTS);
 
+    private static final @Nullable String DATABASE = System.getProperty(EntityHost.SAVES);
+
     private AkkaEntities() {}
 
-    public static void main(String[] arguments) {
-        EntityHost.run(Integer.parseInt(arguments[0]), ConfigFactory.parseString(SETTINGS), AkkaEntities::start);
+    public static void main(String[] arguments) throws IOException, SQLException {
+        int number = Integer.parseInt(arguments[0]);
+        Config settings = ConfigFactory.parseString(SETTINGS);
+        if (DATABASE != null) {
+            settings = settings.withFallback(PersistentEcho.settings(DATABASE));
+            if (number == 0) {
+                PersistentEcho.prepare(DATABASE);
+            }
+        }
+        EntityHost.run(number, settings, AkkaEntities::start);
     }
 
     private static EntityHost.Node start(ActorSystem<Void> system, Echo echo) {
         EntityTypeKey<Echo.Command> type = EntityTypeKey.create(Echo.Command.class, "entities");
         ClusterSharding sharding = ClusterSharding.get(system);
-        sharding.init(Entity.of(type, entity -> echo.behavior()));
+        sharding.init(Entity.of(
+                type, entity -> DATABASE == null ? echo.behavior() : new PersistentEcho(entity.getEntityId(), echo)));
         return new EntityHost.Node(
                 (id, timeout) -> sharding.entityRefFor(type, id).ask(EntityHost::ping, timeout),
                 ClusterSingleton.get(system)

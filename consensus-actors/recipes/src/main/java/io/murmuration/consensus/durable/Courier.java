@@ -1,0 +1,400 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.WatchEvent;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the reminders and stored messages of one slot, for as long as that runs on this node
+ * under one token.
+ *
+ * <p>It keeps only when each entity has something due. That time is never too late, and may be too
+ * early: at that time it <em>visits</em> the entity, which means that it reads what is due and
+ * delivers one item after the other. So a backlog stays in the store, and whatever goes wrong ends
+ * with another visit.
+ *
+ * <p>Pure and single-threaded; times are those of the wall clock.
+ */
+public final class Courier {
+
+    /** The time of something that is not due. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Actions of the courier. They must not call back. */
+    public interface Effects {
+
+        /** Reads linearizably; answered by {@link #read} or {@link #failed}. */
+        void read(EntityQuery.Due query);
+
+        /**
+         * Passes an item to its entity, which starts if need be; answered by {@link #delivered}.
+         */
+        void deliver(String id, Item item, Step.Settlement settlement);
+
+        /** Tells an entity whether it is kept alive; answered by {@link #delivered}. */
+        void keep(String id, boolean isKept);
+
+        /** Answered by {@link #written} or {@link #failed}. */
+        void write(Step step);
+
+        /** An item has failed for the last time. */
+        void gaveUp(String id, Item item, String why);
+
+        /** The items of an entity have to wait. */
+        void postponed(String id, String why);
+    }
+
+    private static final long FIRST_PAUSE_MILLIS = 250;
+    private static final int MAX_DOUBLINGS = 6;
+
+    /**
+     * A visit that takes longer leaves its place to others: a slow entity holds none of them up.
+     */
+    private static final long SLOW_MILLIS = 1_000;
+
+    /** An entity that is kept alive has failed again if it ends within this time. */
+    private static final long STABLE_MILLIS = 60_000;
+
+    /**
+     * When an entity is visited next.
+     *
+     * @param sinceMillis since when it has had something due; {@link #NEVER} if it has not
+     * @param pauses visits in a row that had to be repeated
+     */
+    private record Appointment(long dueMillis, String id, long sinceMillis, int pauses) {}
+
+    /** An entity that is kept alive. */
+    private static final class Kept {
+        boolean runs;
+        long startedMillis;
+        long restartMillis;
+        int restarts;
+    }
+
+    private static final class Visit {
+        final String id;
+        final long sinceMillis;
+        final int pauses;
+        final ArrayDeque<Item> items = new ArrayDeque<>();
+
+        /** The revision of its read; 0 before that. */
+        long revision;
+
+        long nextMillis = NEVER;
+        long deliveredMillis;
+        boolean mustRepeat;
+        boolean hasProgressed;
+
+        /** What is being delivered or written; null while it reads, or stops keeping alive. */
+        @Nullable
+        Item item;
+
+        /** Why the item has failed, while that is written. */
+        @Nullable
+        String error;
+
+        Visit(String id, long sinceMillis, int pauses) {
+            this.id = id;
+            this.sinceMillis = sinceMillis;
+            this.pauses = pauses;
+        }
+    }
+
+    private final Function<String, Target> targets;
+    private final Compare guard;
+    private final int atOnce;
+    private final long startMillis;
+    private final Effects effects;
+    private final TreeSet<Appointment> agenda =
+            new TreeSet<>(Comparator.comparingLong(Appointment::dueMillis).thenComparing(Appointment::id));
+    private final Map<String, Appointment> byId = new LinkedHashMap<>();
+    private final Map<String, Visit> visits = new LinkedHashMap<>();
+    private final Map<String, Kept> kept = new LinkedHashMap<>();
+
+    /** The visits that take one of the places. */
+    private final Set<Visit> placed = new LinkedHashSet<>();
+
+    /** The appointments of visits that are repeated, the oldest first. */
+    private final TreeSet<Appointment> repeated =
+            new TreeSet<>(Comparator.comparingLong(Appointment::sinceMillis).thenComparing(Appointment::id));
+
+    /**
+     * @param targets returns the entity of an id
+     * @param atOnce the limit for visits that are under way and not slow
+     */
+    public Courier(Function<String, Target> targets, Compare guard, int atOnce, long nowMillis, Effects effects) {
+        this.targets = targets;
+        this.guard = guard;
+        this.atOnce = atOnce;
+        this.effects = effects;
+        startMillis = nowMillis;
+    }
+
+    /** Takes a page of the slot's agenda. The changes since the first page must follow. */
+    public void listed(EntityQuery.Page page, long nowMillis) {
+        page.appointments().forEach(each -> expect(each.id(), each.dueMillis(), nowMillis));
+        tick(nowMillis);
+    }
+
+    /** Takes the changes of the slot's keys at one revision. */
+    public void changed(EntityKeys keys, WatchEvent.Changed changed, long nowMillis) {
+        for (WatchEvent.Change change : changed.changes()) {
+            String id = keys.idOfPending(change.entry().key());
+            Visit visit = visits.get(id);
+            if (visit != null && changed.revision() <= visit.revision) {
+                continue;
+            }
+            if (visit != null) {
+                Bytes prefix = targets.apply(id).pending();
+                visit.items.removeIf(item -> item.isReminder()
+                        && !item.keepsAlive()
+                        && prefix.concat(item.name()).equals(change.entry().key()));
+            }
+            if (!change.isDelete()) {
+                expect(id, Pending.decode(change.entry().value()).dueMillis(), nowMillis);
+            } else if (byId.containsKey(id) || kept.containsKey(id) || (visit != null && visit.revision == 0)) {
+                // The appointment may have been that of a reminder which is cancelled.
+                expect(id, nowMillis, nowMillis);
+            }
+        }
+        tick(nowMillis);
+    }
+
+    /** Makes sure that an entity is visited at this time or before, behind those that wait now. */
+    private void expect(String id, long dueMillis, long nowMillis) {
+        long due = Math.max(dueMillis, nowMillis);
+        Visit visit = visits.get(id);
+        Appointment before = byId.get(id);
+        if (visit != null) {
+            visit.nextMillis = Math.min(visit.nextMillis, due);
+        } else if (before == null && due != NEVER) {
+            appoint(new Appointment(due, id, NEVER, 0));
+        } else if (before != null && due < before.dueMillis()) {
+            cancel(before);
+            appoint(new Appointment(due, id, before.sinceMillis(), before.pauses()));
+        }
+    }
+
+    private void appoint(Appointment appointment) {
+        agenda.add(appointment);
+        byId.put(appointment.id(), appointment);
+        if (appointment.sinceMillis() != NEVER) {
+            repeated.add(appointment);
+        }
+    }
+
+    private void cancel(Appointment appointment) {
+        agenda.remove(appointment);
+        byId.remove(appointment.id());
+        repeated.remove(appointment);
+    }
+
+    /** Begins the visits that are due. To be called at {@link #nextMillis}, and now and then. */
+    public void tick(long nowMillis) {
+        if (placed.size() >= atOnce) {
+            placed.removeIf(visit -> visit.deliveredMillis != 0 && nowMillis - visit.deliveredMillis >= SLOW_MILLIS);
+        }
+        while (nextMillis() <= nowMillis) {
+            Appointment first = agenda.first();
+            cancel(first);
+            Visit visit = new Visit(first.id(), Math.min(first.sinceMillis(), first.dueMillis()), first.pauses());
+            visits.put(visit.id, visit);
+            placed.add(visit);
+            effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis));
+        }
+    }
+
+    /** Returns when the next visit can begin; {@link #NEVER} if none waits, or no place is free. */
+    public long nextMillis() {
+        return agenda.isEmpty() || placed.size() >= atOnce
+                ? NEVER
+                : agenda.first().dueMillis();
+    }
+
+    /** Returns for how long the entity has had something due that has waited for the longest. */
+    public long lateMillis(long nowMillis) {
+        long since = agenda.isEmpty()
+                ? nowMillis
+                : Math.min(nowMillis, agenda.first().dueMillis());
+        since = repeated.isEmpty() ? since : Math.min(since, repeated.first().sinceMillis());
+        for (Visit visit : visits.values()) {
+            since = Math.min(since, visit.sinceMillis);
+        }
+        return nowMillis - since;
+    }
+
+    /** Returns for how many entities it keeps something. */
+    public int size() {
+        return byId.size() + visits.size();
+    }
+
+    /** Returns false if an entity is certainly not kept alive. */
+    public boolean mayKeep(String id, long nowMillis) {
+        Appointment next = byId.get(id);
+        return kept.containsKey(id) || visits.containsKey(id) || (next != null && next.dueMillis() <= nowMillis);
+    }
+
+    private Visit visitOf(String id) {
+        return Objects.requireNonNull(visits.get(id));
+    }
+
+    /** Takes what is due for an entity. */
+    public void read(String id, EntityQuery.Batch batch, long nowMillis) {
+        Visit visit = visitOf(id);
+        visit.revision = batch.revision();
+        visit.nextMillis = Math.min(visit.nextMillis, batch.nextMillis());
+        visit.items.addAll(batch.items());
+        Kept alive = batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
+        if (alive != null && alive.runs) {
+            visit.deliveredMillis = nowMillis;
+            effects.keep(id, false);
+        } else {
+            proceed(visit, nowMillis);
+        }
+    }
+
+    private void proceed(Visit visit, long nowMillis) {
+        visit.error = null;
+        visit.deliveredMillis = 0;
+        Item item = visit.items.poll();
+        visit.item = item;
+        if (item == null) {
+            end(visit, nowMillis);
+        } else if (item.keepsAlive()) {
+            keep(visit, nowMillis);
+        } else if (item.isSkipped(startMillis)) {
+            write(visit, item.handled(startMillis - 1));
+        } else {
+            visit.deliveredMillis = nowMillis;
+            effects.deliver(visit.id, item, item.handled(nowMillis));
+        }
+    }
+
+    private void keep(Visit visit, long nowMillis) {
+        Kept alive = kept.computeIfAbsent(visit.id, first -> new Kept());
+        if (!alive.runs && alive.restartMillis <= nowMillis) {
+            alive.runs = true;
+            alive.startedMillis = nowMillis;
+            visit.deliveredMillis = nowMillis;
+            effects.keep(visit.id, true);
+        } else {
+            visit.nextMillis = Math.min(visit.nextMillis, alive.runs ? NEVER : alive.restartMillis);
+            proceed(visit, nowMillis);
+        }
+    }
+
+    /** A life has ended that was told that it is kept alive. */
+    public void stopped(String id, long nowMillis) {
+        Kept alive = kept.get(id);
+        if (alive != null && alive.runs) {
+            alive.runs = false;
+            alive.restarts = nowMillis - alive.startedMillis < STABLE_MILLIS ? alive.restarts + 1 : 1;
+            alive.restartMillis = nowMillis + pauseMillis(alive.restarts);
+            expect(id, alive.restartMillis, nowMillis);
+        }
+    }
+
+    private static long pauseMillis(int pauses) {
+        return FIRST_PAUSE_MILLIS << Math.min(pauses, MAX_DOUBLINGS);
+    }
+
+    private void write(Visit visit, Step.Settlement settlement) {
+        effects.write(new Step(targets.apply(visit.id), guard, Step.ANY, settlement, Step.Change.NONE));
+    }
+
+    /** Takes how a delivery has ended. */
+    public void delivered(String id, Ending ending, long nowMillis) {
+        Visit visit = visitOf(id);
+        Item item = visit.item;
+        long deliveredMillis = visit.deliveredMillis;
+        visit.deliveredMillis = 0;
+        if (item == null || item.keepsAlive()) {
+            if (item != null && ending.loss() != null) {
+                stopped(id, nowMillis);
+            }
+            proceed(visit, nowMillis);
+            return;
+        }
+        switch (ending.kind()) {
+            case SETTLED -> settled(visit, nowMillis);
+            case HANDLED -> write(visit, item.handled(deliveredMillis));
+            case GONE -> lookAgain(visit, nowMillis);
+            case FAILED -> {
+                visit.error = ending.why();
+                write(visit, item.failed(nowMillis, ending.why()));
+            }
+            case POSTPONED -> postpone(visit, ending.why(), nowMillis);
+        }
+    }
+
+    private void settled(Visit visit, long nowMillis) {
+        visit.hasProgressed = true;
+        proceed(visit, nowMillis);
+    }
+
+    /** No message may pass one that is still stored. */
+    private void lookAgain(Visit visit, long nowMillis) {
+        visit.items.clear();
+        visit.nextMillis = nowMillis;
+        proceed(visit, nowMillis);
+    }
+
+    /** Takes the answer to a write. */
+    public void written(String id, EntityCommand.Result result, long nowMillis) {
+        Visit visit = visitOf(id);
+        Item item = Objects.requireNonNull(visit.item);
+        String error = visit.error;
+        if (result.verdict() == EntityCommand.Verdict.FENCED) {
+            visit.items.clear();
+            postpone(visit, "its slot has moved", nowMillis);
+        } else if (result.verdict() != EntityCommand.Verdict.DONE || (error != null && !item.isLastTry())) {
+            lookAgain(visit, nowMillis);
+        } else {
+            if (error != null) {
+                effects.gaveUp(id, item, error);
+            }
+            settled(visit, nowMillis);
+        }
+    }
+
+    /** The read or the write for an entity has failed. */
+    public void failed(String id, CoordinationException why, long nowMillis) {
+        postpone(visitOf(id), String.valueOf(why.getMessage()), nowMillis);
+    }
+
+    /** A reminder that has to wait holds nothing else up, and a message all behind it. */
+    private void postpone(Visit visit, String why, long nowMillis) {
+        if (visit.item == null || !visit.item.isReminder()) {
+            visit.items.clear();
+        }
+        visit.mustRepeat = true;
+        effects.postponed(visit.id, why);
+        proceed(visit, nowMillis);
+    }
+
+    private void end(Visit visit, long nowMillis) {
+        visits.remove(visit.id);
+        placed.remove(visit);
+        if (visit.mustRepeat) {
+            int pauses = visit.hasProgressed ? 0 : visit.pauses;
+            // What is due now would only meet the same obstacle, unless the visit has got further.
+            long next = visit.nextMillis > nowMillis || visit.hasProgressed ? visit.nextMillis : NEVER;
+            long due = Math.max(nowMillis, Math.min(next, nowMillis + pauseMillis(pauses)));
+            appoint(new Appointment(due, visit.id, visit.sinceMillis, pauses + 1));
+        } else if (visit.nextMillis != NEVER) {
+            expect(visit.id, visit.nextMillis, nowMillis);
+        }
+        tick(nowMillis);
+    }
+}

@@ -1,0 +1,42 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.entity.Loss;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a command of an entity has ended.
+ *
+ * @param loss what its sender is told; null if it has taken effect
+ */
+public record Ending(Kind kind, @Nullable Loss loss) {
+
+    /** What that means for a reminder or a stored message. */
+    public enum Kind {
+        /** A durable entity has settled it, in the step of its effect. */
+        SETTLED,
+        /** Another entity has handled it, and it is still stored. */
+        HANDLED,
+        /** It was handled, replaced or deleted before. */
+        GONE,
+        /** It is at fault: that counts towards setting it aside. */
+        FAILED,
+        /** It comes again. A move, a quota or an outage is not its fault. */
+        POSTPONED
+    }
+
+    public static final Ending SETTLED = new Ending(Kind.SETTLED, null);
+    public static final Ending HANDLED = new Ending(Kind.HANDLED, null);
+
+    public static Ending failed(Loss loss) {
+        return new Ending(Kind.FAILED, loss);
+    }
+
+    public static Ending postponed(Loss loss) {
+        return new Ending(Kind.POSTPONED, loss);
+    }
+
+    /** Returns the text of the loss; empty if there is none. */
+    public String why() {
+        return loss == null ? "" : loss.why();
+    }
+}

@@ -1,0 +1,41 @@
+package io.murmuration.consensus.durable;
+
+/** A change of what entities have stored. Each applies at one revision, or not at all. */
+public sealed interface EntityCommand permits Step, EntityCommand.Send, EntityCommand.Delete, EntityCommand.MoveDead {
+
+    /**
+     * Stores a message.
+     *
+     * @param messageId under which only the first message for that entity is stored; empty = none
+     */
+    record Send(Target to, String messageId, Payload message) implements EntityCommand {}
+
+    /** Deletes the state and the reminders of an entity, wherever it runs. */
+    record Delete(String type, String id) implements EntityCommand {}
+
+    /**
+     * Deletes messages that were set aside, or stores them again behind the others.
+     *
+     * @param number of one; 0 = the oldest, as many as one command takes
+     */
+    record MoveDead(String type, long number, boolean retries) implements EntityCommand {}
+
+    /** Why a command has changed nothing, unless it is {@code DONE}. The ordinal is on the wire. */
+    enum Verdict {
+        DONE,
+        /** The slot no longer runs under the token. */
+        FENCED,
+        /** The state has another revision. */
+        STALE,
+        /** The reminder or message was handled, replaced or deleted. */
+        GONE
+    }
+
+    /**
+     * The answer of the store.
+     *
+     * @param revision the newest one after the command
+     * @param count of the keys that it has deleted or stored again, for an operator
+     */
+    record Result(long revision, Verdict verdict, int count) {}
+}

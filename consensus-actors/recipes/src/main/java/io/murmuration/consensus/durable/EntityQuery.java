@@ -1,0 +1,60 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A read of what entities have stored. */
+public sealed interface EntityQuery {
+
+    /**
+     * Reads the state of an entity, together with its guard.
+     *
+     * @param knownRevision of the state, which is then left out; {@link Step#ANY} = none is known
+     * @param item that the entity is about to handle; null if that need not be checked
+     */
+    record Load(Target entity, Compare guard, long knownRevision, Step.@Nullable Settlement item)
+            implements EntityQuery {}
+
+    /**
+     * The answer to {@link Load}.
+     *
+     * @param verdict {@code STALE} if the state is not the known one
+     * @param state null if there is none, or the verdict is another
+     */
+    record Loaded(
+            EntityCommand.Verdict verdict,
+            long stateRevision,
+            @Nullable Bytes state) {}
+
+    /** Reads the first reminders and messages of an entity that are due. */
+    record Due(Target entity, long nowMillis) implements EntityQuery {}
+
+    /**
+     * The answer to {@link Due}.
+     *
+     * @param items reminders, the earliest first, and then messages in their order
+     * @param nextMillis when the first of the others is due; {@link Courier#NEVER} if there is none
+     */
+    record Batch(long revision, List<Item> items, long nextMillis) {}
+
+    /**
+     * Reads when the entities of a slot have something due. It visits one message of each.
+     *
+     * @param after the last id of the page before; empty for the first page
+     */
+    record Agenda(String type, int slot, String after) implements EntityQuery {}
+
+    /** The answer to {@link Agenda}; its last page is empty. */
+    record Page(long revision, List<Appointment> appointments) {}
+
+    /** When the first reminder or message of an entity is due. */
+    record Appointment(String id, long dueMillis) {}
+
+    /** Counts what a type has stored. */
+    record Count(String type) implements EntityQuery {}
+
+    /** The answer to {@link Count}. The bytes are those that its quota counts. */
+    record Usage(long states, long pending, long dead, long bytes) {}
+}

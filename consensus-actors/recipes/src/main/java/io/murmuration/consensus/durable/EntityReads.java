@@ -1,0 +1,147 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.command.RequiredRights;
+import io.murmuration.consensus.command.StoreQuery;
+import io.murmuration.consensus.durable.EntityCommand.Verdict;
+import io.murmuration.consensus.machine.KeyStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Answers each {@link EntityQuery} from the keys. */
+final class EntityReads {
+
+    /** A batch has so many reminders at most, and as many messages. */
+    static final int BATCH = 16;
+
+    /** A page ends with the entity at which so many keys were visited. */
+    static final int PAGE = 2_000;
+
+    private final EntityTable.Host host;
+    private final EntityTable table;
+    private final KeyStore keys;
+
+    EntityReads(EntityTable.Host host, EntityTable table) {
+        this.host = host;
+        this.table = table;
+        keys = host.keys();
+    }
+
+    StoreQuery query(EntityQuery query) {
+        if (query instanceof EntityQuery.Load load) {
+            return new StoreQuery(
+                    () -> EntityTable.rightsTo("load entity", load.guard())
+                            .read(EntityTable.all(load.entity().type())),
+                    out -> EntityCodec.writeLoaded(out, load(load)));
+        } else if (query instanceof EntityQuery.Due due) {
+            return reading(due.entity().type(), out -> due(due, out));
+        } else if (query instanceof EntityQuery.Agenda agenda) {
+            return reading(agenda.type(), out -> EntityCodec.writePage(out, page(agenda)));
+        }
+        EntityKeys type = new EntityKeys(((EntityQuery.Count) query).type());
+        return reading(type.type(), out -> EntityCodec.writeUsage(out, usage(type)));
+    }
+
+    private static StoreQuery reading(String type, Consumer<Output> answer) {
+        return new StoreQuery(() -> new RequiredRights("read entities").read(EntityTable.all(type)), answer);
+    }
+
+    private EntityQuery.Loaded load(EntityQuery.Load load) {
+        Target entity = load.entity();
+        Verdict verdict = table.check(entity, load.guard(), load.item());
+        KeyValue state = keys.get(entity.keys().state(entity.id()));
+        long revision = state == null ? 0 : state.modRevision();
+        return verdict != Verdict.DONE || revision == load.knownRevision()
+                ? new EntityQuery.Loaded(verdict, revision, null)
+                : new EntityQuery.Loaded(Verdict.STALE, revision, state == null ? null : state.value());
+    }
+
+    private void due(EntityQuery.Due due, Output out) {
+        Bytes prefix = due.entity().pending();
+        List<Item> reminders = new ArrayList<>();
+        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> reminders.add(item(prefix, entry)));
+        reminders.sort(Comparator.comparingLong(item -> item.value().dueMillis()));
+        Collected batch = new Collected(due.nowMillis());
+        for (Item reminder : reminders) {
+            if (!batch.add(reminder)) {
+                break;
+            }
+        }
+        batch.taken = 0;
+        batch.bytes = 0;
+        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> batch.add(item(prefix, entry)));
+        EntityCodec.writeBatch(out, batch.items, batch.nextMillis);
+    }
+
+    private static Item item(Bytes prefix, KeyValue entry) {
+        Bytes name = EntityKeys.part(entry.key(), prefix.size(), entry.key().size());
+        return new Item(name, entry.modRevision(), Pending.decode(entry.value()));
+    }
+
+    private static final class Collected {
+
+        private static final int BYTES = 256 << 10;
+
+        final List<Item> items = new ArrayList<>();
+        final long nowMillis;
+        long nextMillis = Courier.NEVER;
+        int taken;
+        long bytes;
+
+        Collected(long nowMillis) {
+            this.nowMillis = nowMillis;
+        }
+
+        /** Returns false for the first item that has to wait. */
+        boolean add(Item item) {
+            long due = item.value().dueMillis();
+            if (due > nowMillis || taken == BATCH || bytes >= BYTES) {
+                nextMillis = Math.min(nextMillis, due);
+                return false;
+            }
+            taken++;
+            bytes += item.value().message().bytes().size();
+            return items.add(item);
+        }
+    }
+
+    private List<EntityQuery.Appointment> page(EntityQuery.Agenda agenda) {
+        EntityKeys type = new EntityKeys(agenda.type());
+        KeyRange rest = KeyRange.prefix(type.pending(agenda.slot()));
+        rest = agenda.after().isEmpty() ? rest : behind(type.pending(agenda.slot(), agenda.after()), rest);
+        List<EntityQuery.Appointment> page = new ArrayList<>();
+        int visited = 0;
+        for (KeyValue first = keys.first(rest); first != null && visited < PAGE; first = keys.first(rest)) {
+            String id = type.idOfPending(first.key());
+            Bytes prefix = type.pending(agenda.slot(), id);
+            // The first key is the oldest message, if there is one.
+            long due = Pending.decode(first.value()).dueMillis();
+            for (KeyValue reminder : keys.all(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)))) {
+                due = Math.min(due, Pending.decode(reminder.value()).dueMillis());
+                visited++;
+            }
+            visited++;
+            page.add(new EntityQuery.Appointment(id, due));
+            rest = behind(prefix, rest);
+        }
+        return page;
+    }
+
+    private static KeyRange behind(Bytes prefix, KeyRange all) {
+        return new KeyRange(Objects.requireNonNull(KeyRange.prefix(prefix).to()), all.to());
+    }
+
+    private EntityQuery.Usage usage(EntityKeys type) {
+        return new EntityQuery.Usage(
+                keys.count(KeyRange.prefix(type.states())),
+                keys.count(KeyRange.prefix(type.pending())),
+                keys.count(KeyRange.prefix(type.dead())),
+                host.bytesOf(type.prefix()));
+    }
+}

@@ -1,0 +1,515 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.command.Input;
+import io.murmuration.consensus.command.Limits;
+import io.murmuration.consensus.command.Output;
+import io.murmuration.consensus.command.RequiredRights;
+import io.murmuration.consensus.command.StoreCommand;
+import io.murmuration.consensus.command.StoreQuery;
+import io.murmuration.consensus.durable.EntityCommand.Verdict;
+import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.FeatureLevel;
+import io.murmuration.consensus.machine.Growth;
+import io.murmuration.consensus.machine.KeyStore;
+import io.murmuration.consensus.machine.Reserve;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies each {@link EntityCommand} to the keys. It first collects the changes, so that a command
+ * which is refused changes nothing, and the leader can ask how much a command would add.
+ */
+public final class EntityTable {
+
+    /** The store, beyond its keys. */
+    public interface Host {
+
+        KeyStore keys();
+
+        /** Says whether the guard of an election holds. */
+        boolean holds(Compare guard);
+
+        /** Returns what all keys with the prefix of a type take, without visiting each. */
+        long bytesOf(Bytes prefix);
+
+        long quotaBytes();
+    }
+
+    /** The id of a message is kept for so long, in log time. */
+    static final long ID_NANOS = 3_600_000_000_000L;
+
+    /** A type without a quota of its own gets one part in so many of the store's. */
+    private static final int QUOTA_PART = 4;
+
+    /**
+     * The effect of a stored message may exceed a quota by one part in so many, or a backlog could
+     * block itself.
+     */
+    private static final int WORK_PART = 8;
+
+    /** A command deletes so many expired ids, and the higher number if it needs the room. */
+    private static final int SWEPT = 4;
+
+    private static final int MAX_SWEPT = 4_096;
+
+    private final Host host;
+    private final KeyStore keys;
+
+    public EntityTable(Host host) {
+        this.host = host;
+        keys = host.keys();
+    }
+
+    /** Reads a command. */
+    public StoreCommand command(Input in) {
+        return new Command(EntityCodec.readCommand(in));
+    }
+
+    /** Reads a query. */
+    public StoreQuery query(Input in) {
+        return new EntityReads(host, this).query(EntityCodec.readQuery(in));
+    }
+
+    /**
+     * Says whether a description may replace the stored one. Reminders and messages are stored by
+     * slot, so nobody would find them with another number of slots.
+     */
+    public boolean admits(String type, String description) {
+        return fits(new EntityKeys(type), EntityKeys.slotsOf(description));
+    }
+
+    private boolean fits(EntityKeys type, int slots) {
+        return slots == storedSlots(type) || keys.count(KeyRange.prefix(type.pending())) == 0;
+    }
+
+    /** A message may be stored before the first description, so the number has a key of its own. */
+    private int storedSlots(EntityKeys type) {
+        KeyValue slots = keys.get(type.slots());
+        return slots == null ? 0 : Integer.parseInt(slots.value().utf8());
+    }
+
+    /**
+     * Returns the number of slots in which a message would be found; 0 if there are no entities.
+     */
+    private int slotsOf(EntityKeys type) {
+        KeyValue description = keys.get(type.description());
+        return description == null
+                ? storedSlots(type)
+                : EntityKeys.slotsOf(description.value().utf8());
+    }
+
+    /**
+     * Says whether the nodes that run a type, if there are any, take it for what the sender does.
+     */
+    private boolean isDescribedAs(Target entity) {
+        EntityKeys type = entity.keys();
+        return keys.get(type.description()) == null
+                || (slotsOf(type) == entity.slots() && isDurable(type) == entity.isDurable());
+    }
+
+    private boolean isDurable(EntityKeys type) {
+        KeyValue description = keys.get(type.description());
+        return description != null && description.value().utf8().endsWith(EntityKeys.DURABLE);
+    }
+
+    /** Checks what a step and a load depend on, apart from the state. */
+    Verdict check(Target entity, Compare guard, Step.@Nullable Settlement item) {
+        if (!host.holds(guard)) {
+            return Verdict.FENCED;
+        }
+        return item == null || revisionOf(entity.pending().concat(item.name())) == item.revision()
+                ? Verdict.DONE
+                : Verdict.GONE;
+    }
+
+    /** Returns -1 for a key that does not exist. */
+    private long revisionOf(Bytes key) {
+        KeyValue entry = keys.get(key);
+        return entry == null ? -1 : entry.modRevision();
+    }
+
+    static RequiredRights rightsTo(String action, Compare guard) {
+        return new RequiredRights(action)
+                .read(KeyRange.prefix(guard.range().from().concat(Bytes.of("#"))));
+    }
+
+    static KeyRange all(String type) {
+        return KeyRange.prefix(new EntityKeys(type).prefix());
+    }
+
+    private final class Command implements StoreCommand {
+
+        private final EntityCommand command;
+
+        Command(EntityCommand command) {
+            this.command = command;
+        }
+
+        @Override
+        public int level() {
+            return FeatureLevel.ENTITIES;
+        }
+
+        @Override
+        public RequiredRights needs() {
+            if (command instanceof Step step) {
+                RequiredRights needs = rightsTo("change entity", step.guard());
+                needs.write(all(step.entity().type()));
+                step.change().sends().stream()
+                        .map(send -> send.to().type())
+                        .distinct()
+                        .forEach(type -> needs.write(all(type)));
+                return needs;
+            } else if (command instanceof EntityCommand.Send send) {
+                return new RequiredRights("send to entity").write(all(send.to().type()));
+            } else if (command instanceof EntityCommand.Delete delete) {
+                return new RequiredRights("delete entity", delete.type() + " " + delete.id()).write(all(delete.type()));
+            }
+            EntityCommand.MoveDead move = (EntityCommand.MoveDead) command;
+            return new RequiredRights(move.retries() ? "retry dead messages" : "delete dead messages")
+                    .write(all(move.type()));
+        }
+
+        @Override
+        public Growth growth(boolean overfull) {
+            Changes changes = new Changes(0);
+            changes.plan(command);
+            long bytes = changes.heapBytes;
+            if (overfull && bytes <= 0) {
+                // The former values stay in the heap for some time, so these go one at a time.
+                return Growth.of(changes.putBytes, Reserve.EXCHANGE);
+            }
+            return Growth.of(bytes, changes.isHousekeeping ? Reserve.WORK : Reserve.NONE);
+        }
+
+        @Override
+        public void apply(Applied at, Output answer) {
+            Verdict verdict = command instanceof Step step ? check(step) : Verdict.DONE;
+            Changes changes = new Changes(at.logNanos());
+            if (verdict == Verdict.DONE) {
+                changes.plan(command);
+                changes.apply();
+            }
+            EntityCodec.writeResult(answer, verdict, changes.count);
+        }
+
+        private Verdict check(Step step) {
+            Target entity = step.entity();
+            Verdict verdict = EntityTable.this.check(entity, step.guard(), step.settlement());
+            boolean isStale = step.stateRevision() != Step.ANY
+                    && step.stateRevision()
+                            != Math.max(0, revisionOf(entity.keys().state(entity.id())));
+            return verdict == Verdict.DONE && isStale ? Verdict.STALE : verdict;
+        }
+    }
+
+    /** What a command does to the bytes of one type. */
+    private static final class Share {
+        long limitBytes = Long.MAX_VALUE;
+        long addedBytes;
+    }
+
+    /** The changes of one command. */
+    private final class Changes {
+
+        private final long logNanos;
+
+        /** The new value of each key; none for one that is deleted. */
+        private final Map<Bytes, Optional<Bytes>> values = new LinkedHashMap<>();
+
+        /** The keys that get a number. */
+        private final List<Map.Entry<LongFunction<Bytes>, Bytes>> numbered = new ArrayList<>();
+
+        private final Map<EntityKeys, Share> shares = new LinkedHashMap<>();
+        private long heapBytes;
+        private long putBytes;
+        private int count;
+
+        /** Whether it moves a message out of the way, or back. No quota holds that up. */
+        private boolean isHousekeeping;
+
+        /** Whether it handles a stored message, and leaves no more bytes than that has had. */
+        private boolean passesOn;
+
+        Changes(long logNanos) {
+            this.logNanos = logNanos;
+        }
+
+        void plan(EntityCommand command) {
+            if (command instanceof Step step) {
+                plan(step);
+            } else if (command instanceof EntityCommand.Send send) {
+                send(send, quotaOf(send.to()));
+            } else if (command instanceof EntityCommand.Delete delete) {
+                EntityKeys type = new EntityKeys(delete.type());
+                delete(new Target(delete.type(), Math.max(1, storedSlots(type)), 0, delete.id()));
+                count = values.size();
+            } else if (command instanceof EntityCommand.MoveDead move) {
+                moveDead(move);
+            }
+        }
+
+        private void plan(Step step) {
+            Target entity = step.entity();
+            EntityKeys type = entity.keys();
+            Step.Change change = step.change();
+            limit(type, limitOf(entity, step));
+            if (step.settlement() != null) {
+                settle(entity, step.settlement());
+            }
+            if (change.deletes()) {
+                delete(entity);
+            }
+            if (change.state() != null) {
+                set(type, type.state(entity.id()), change.state());
+            }
+            if (!change.reminders().isEmpty()) {
+                remind(entity, change.reminders());
+            }
+            change.sends().forEach(send -> send(send, limitOf(send.to(), step)));
+            // Two full types that answer each other must not wait for each other.
+            passesOn = step.settlement() != null && heapBytes <= 0;
+        }
+
+        private void settle(Target entity, Step.Settlement settlement) {
+            EntityKeys type = entity.keys();
+            Bytes key = entity.pending().concat(settlement.name());
+            KeyValue entry = settlement.next() == null && settlement.error() == null ? null : keys.get(key);
+            set(type, key, null);
+            if (entry == null) {
+                return;
+            }
+            Pending old = Pending.decode(entry.value());
+            if (settlement.next() != null) {
+                set(type, key, new Pending(settlement.next(), old.repetition(), "", old.message()).encode());
+            } else if (settlement.error() != null) {
+                isHousekeeping = true;
+                if (settlement.name().startsWith(EntityKeys.REMINDER)) {
+                    // It keeps its name, so that it can still be cancelled or replaced.
+                    set(type, key, old.resting().encode());
+                }
+                Bytes dead = new Pending(old.progress(), null, settlement.error(), old.message()).encode();
+                add(type, number -> type.dead(number).concat(Bytes.of(entity.id())), dead);
+            }
+        }
+
+        private void delete(Target entity) {
+            set(entity.keys(), entity.keys().state(entity.id()), null);
+            keys.all(remindersOf(entity)).forEach(reminder -> set(entity.keys(), reminder.key(), null));
+        }
+
+        private KeyRange remindersOf(Target entity) {
+            return KeyRange.prefix(entity.pending().concat(EntityKeys.REMINDER));
+        }
+
+        private void remind(Target entity, List<Step.Reminder> reminders) {
+            Bytes prefix = entity.pending();
+            for (Step.Reminder reminder : reminders) {
+                Pending value = reminder.value();
+                if (value != null) {
+                    useSlots(entity);
+                }
+                set(
+                        entity.keys(),
+                        prefix.concat(EntityKeys.reminder(reminder.name())),
+                        value == null ? null : value.encode());
+            }
+            KeyRange range = remindersOf(entity);
+            long after = keys.count(range);
+            for (Map.Entry<Bytes, Optional<Bytes>> each : values.entrySet()) {
+                if (range.contains(each.getKey())) {
+                    after += (each.getValue().isPresent() ? 1 : 0) - (keys.get(each.getKey()) == null ? 0 : 1);
+                }
+            }
+            if (after > Step.MOST) {
+                throw CoordinationException.refused(
+                        Reason.TOO_LARGE, "an entity may have " + Step.MOST + " reminders, not " + after);
+            }
+        }
+
+        private void send(EntityCommand.Send send, long limitBytes) {
+            Target to = send.to();
+            EntityKeys type = to.keys();
+            limit(type, limitBytes);
+            if (!send.messageId().isEmpty()) {
+                Bytes seen = type.seen(to.id(), send.messageId());
+                KeyValue former = keys.get(seen);
+                if (former != null && EntityKeys.timeOf(former.value()) > logNanos) {
+                    return;
+                }
+                set(type, seen, EntityKeys.time(logNanos + ID_NANOS));
+                add(type, number -> type.expiry(logNanos + ID_NANOS, number), seen);
+            }
+            addMessage(to, send.message());
+        }
+
+        /** Something is stored in a slot of this type. */
+        private void useSlots(Target entity) {
+            EntityKeys type = entity.keys();
+            if (!isDescribedAs(entity) || !fits(type, entity.slots())) {
+                throw CoordinationException.refused(
+                        Reason.UNSUPPORTED,
+                        "the store does not know '" + type.type() + "' as " + (entity.isDurable() ? "durable" : "plain")
+                                + " entities in " + entity.slots() + " slots");
+            } else if (storedSlots(type) != entity.slots()) {
+                set(type, type.slots(), Bytes.of(Integer.toString(entity.slots())));
+            }
+        }
+
+        private void addMessage(Target to, Payload message) {
+            useSlots(to);
+            Bytes prefix = to.pending();
+            add(
+                    to.keys(),
+                    number -> prefix.concat(EntityKeys.message(number)),
+                    Pending.of(message).encode());
+        }
+
+        private void moveDead(EntityCommand.MoveDead move) {
+            EntityKeys type = new EntityKeys(move.type());
+            int slots = slotsOf(type);
+            if (move.retries() && slots == 0) {
+                throw CoordinationException.refused(Reason.UNSUPPORTED, "'" + move.type() + "' is no type of entities");
+            }
+            isHousekeeping = true;
+            List<KeyValue> found = new ArrayList<>();
+            long[] bytes = {0};
+            keys.scan(KeyRange.prefix(move.number() == 0 ? type.dead() : type.dead(move.number())), dead -> {
+                bytes[0] += dead.value().size();
+                return found.add(dead) && found.size() < Step.MOST && bytes[0] < Limits.VALUE_BYTES;
+            });
+            for (KeyValue dead : found) {
+                set(type, dead.key(), null);
+                Pending item = Pending.decode(dead.value());
+                Target to = new Target(move.type(), Math.max(1, slots), isDurable(type), 0, type.idOfDead(dead.key()));
+                if (item.isOfReminder()) {
+                    wake(to, item, move.retries());
+                } else if (move.retries()) {
+                    addMessage(to, item.message());
+                }
+            }
+            count = found.size();
+        }
+
+        /** Makes a reminder that was set aside due, or deletes it, if it has rested since. */
+        private void wake(Target entity, Pending dead, boolean retries) {
+            Bytes resting = dead.resting().encode();
+            Pending due = Pending.at(dead.progress().tickMillis(), null, dead.message());
+            keys.all(remindersOf(entity)).stream()
+                    .filter(reminder -> reminder.value().equals(resting) && !values.containsKey(reminder.key()))
+                    .findFirst()
+                    .ifPresent(reminder -> set(entity.keys(), reminder.key(), retries ? due.encode() : null));
+        }
+
+        private long quotaOf(Target entity) {
+            return entity.quotaBytes() == 0 ? host.quotaBytes() / QUOTA_PART : entity.quotaBytes();
+        }
+
+        private long limitOf(Target entity, Step step) {
+            long quota = quotaOf(entity);
+            return step.settlement() == null ? quota : quota + Math.min(quota / WORK_PART, Long.MAX_VALUE - quota);
+        }
+
+        private Share shareOf(EntityKeys type) {
+            return shares.computeIfAbsent(type, first -> new Share());
+        }
+
+        private void limit(EntityKeys type, long bytes) {
+            Share share = shareOf(type);
+            share.limitBytes = Math.min(share.limitBytes, bytes);
+        }
+
+        /** @param value null to delete the key */
+        private void set(EntityKeys type, Bytes key, @Nullable Bytes value) {
+            KeyValue stored = keys.get(key);
+            Optional<Bytes> planned = values.remove(key);
+            Bytes before = planned != null ? planned.orElse(null) : stored == null ? null : stored.value();
+            if (before != null) {
+                grow(type, key, before, -1);
+            }
+            if (value != null) {
+                grow(type, key, value, 1);
+            }
+            if (value != null || stored != null) {
+                values.put(key, Optional.ofNullable(value));
+            }
+        }
+
+        private void add(EntityKeys type, LongFunction<Bytes> key, Bytes value) {
+            numbered.add(Map.entry(key, value));
+            grow(type, key.apply(0), value, 1);
+        }
+
+        private void grow(EntityKeys type, Bytes key, Bytes value, int sign) {
+            if (value.size() > Limits.VALUE_BYTES) {
+                throw CoordinationException.refused(Reason.TOO_LARGE, "a stored message has more than 1 MiB");
+            }
+            shareOf(type).addedBytes += sign * (Growth.OVERHEAD_BYTES + key.size() + value.size());
+            heapBytes += sign * Growth.ofKey(key.size(), value.size(), false);
+            putBytes += Math.max(0, sign) * Growth.ofKey(key.size(), value.size(), false);
+        }
+
+        void apply() {
+            long added = 0;
+            for (Map.Entry<EntityKeys, Share> each : shares.entrySet()) {
+                sweep(each.getKey(), each.getValue());
+                if (exceeds(each.getKey(), each.getValue())) {
+                    throw full(each.getKey(), each.getValue());
+                }
+                added += each.getValue().addedBytes;
+            }
+            keys.reserve(0, added);
+            values.forEach((key, value) -> value.ifPresentOrElse(set -> keys.put(key, set, 0), () -> keys.delete(key)));
+            long number = numbered.isEmpty() ? 0 : keys.numberItems(numbered.size());
+            for (int i = 0; i < numbered.size(); i++) {
+                keys.put(
+                        numbered.get(i).getKey().apply(number + i),
+                        numbered.get(i).getValue(),
+                        0);
+            }
+        }
+
+        private boolean exceeds(EntityKeys type, Share share) {
+            return !isHousekeeping
+                    && !passesOn
+                    && share.addedBytes > 0
+                    && host.bytesOf(type.prefix()) + share.addedBytes > share.limitBytes;
+        }
+
+        /** Ids go with later commands: a timer would make an idle cluster write. */
+        private void sweep(EntityKeys type, Share share) {
+            int[] swept = {0};
+            keys.scan(KeyRange.prefix(type.expiries()), expiry -> {
+                if (type.timeOfExpiry(expiry.key()) > logNanos) {
+                    return false;
+                }
+                set(type, expiry.key(), null);
+                KeyValue seen = keys.get(expiry.value());
+                // The id may have been used again.
+                if (seen != null && !values.containsKey(seen.key()) && EntityKeys.timeOf(seen.value()) <= logNanos) {
+                    set(type, seen.key(), null);
+                }
+                return ++swept[0] < (exceeds(type, share) ? MAX_SWEPT : SWEPT);
+            });
+        }
+
+        private CoordinationException full(EntityKeys type, Share share) {
+            return CoordinationException.refused(
+                    Reason.QUOTA,
+                    "the entities '" + type.type() + "' have stored " + host.bytesOf(type.prefix()) + " bytes, and "
+                            + share.addedBytes + " more would exceed " + share.limitBytes
+                            + ": delete some, or raise their quota (withQuota)");
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.murmuration.consensus.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.MissedTicks;
+
+/**
+ * A reminder or a message of one entity, as it was read from the store.
+ *
+ * @param name the end of its key
+ * @param revision of its last change. It takes effect only while it has that
+ */
+public record Item(Bytes name, long revision, Pending value) {
+
+    /** It is set aside after so many failures. */
+    public static final int MAX_FAILURES = 5;
+
+    static final int ERROR_CHARS = 300;
+
+    private static final long FIRST_PAUSE_MILLIS = 1_000;
+
+    public boolean isReminder() {
+        return name.startsWith(EntityKeys.REMINDER);
+    }
+
+    boolean keepsAlive() {
+        return name.equals(EntityKeys.REMINDER);
+    }
+
+    /** Names it for messages. */
+    public String describe() {
+        return isReminder()
+                ? "reminder '" + EntityKeys.part(name, 1, name.size()).utf8() + "'"
+                : "message " + value.message().manifest();
+    }
+
+    /** Returns whether its tick has passed before its slot started, and is to be left out. */
+    boolean isSkipped(long sinceMillis) {
+        Pending.Repetition repetition = value.repetition();
+        return repetition != null
+                && repetition.missed() == MissedTicks.SKIP
+                && value.progress().tickMillis() < sinceMillis;
+    }
+
+    /** Returns what becomes of it when it has been handled, or skipped, at this time. */
+    Step.Settlement handled(long nowMillis) {
+        Pending.Repetition repetition = value.repetition();
+        if (repetition == null) {
+            return new Step.Settlement(name, revision, null, null);
+        }
+        long tick = value.progress().tickMillis();
+        long period = repetition.periodMillis();
+        long missed = repetition.missed() == MissedTicks.ALL ? 0 : Math.max(0, nowMillis - tick) / period;
+        return new Step.Settlement(name, revision, Pending.Progress.at(tick + (missed + 1) * period), null);
+    }
+
+    /** Returns whether one more failure is its last. */
+    boolean isLastTry() {
+        return value.progress().failures() + 1 >= MAX_FAILURES;
+    }
+
+    /** Does the same after a failure. A repeated reminder gives up only its tick. */
+    Step.Settlement failed(long nowMillis, String why) {
+        Pending.Progress before = value.progress();
+        if (!isLastTry()) {
+            long due = nowMillis + (FIRST_PAUSE_MILLIS << before.failures());
+            return new Step.Settlement(
+                    name, revision, new Pending.Progress(due, before.tickMillis(), before.failures() + 1), null);
+        }
+        return value.repetition() == null
+                ? new Step.Settlement(name, revision, null, why.substring(0, Math.min(why.length(), ERROR_CHARS)))
+                : handled(nowMillis);
+    }
+}

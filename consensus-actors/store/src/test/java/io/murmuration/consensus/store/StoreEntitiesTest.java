@@ -1,0 +1,75 @@
+package io.murmuration.consensus.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.api.Acquire;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.Grant;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.durable.EntityCodec;
+import io.murmuration.consensus.durable.EntityCommand;
+import io.murmuration.consensus.durable.EntityQuery;
+import io.murmuration.consensus.durable.Item;
+import io.murmuration.consensus.durable.Payload;
+import io.murmuration.consensus.durable.Step;
+import io.murmuration.consensus.durable.Target;
+import io.murmuration.consensus.lock.LockMessages;
+import io.murmuration.consensus.machine.Applied;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The commands of entities, at the store itself. */
+class StoreEntitiesTest {
+
+    private static final long HOUR = 3_600_000_000_000L;
+    private static final Payload MESSAGE = new Payload(1, "", "", Bytes.of("x".repeat(100)));
+
+    private final Store store = Stores.fresh();
+
+    private void apply(long logNanos, EntityCommand command) {
+        EntityCodec.decodeResult(store.apply(
+                new Applied(store.revision() + 1, logNanos, 0, 0), ByteBuffer.wrap(EntityCodec.encode(command))));
+    }
+
+    private long pending(String type) {
+        byte[] query = EntityCodec.encode(new EntityQuery.Count(type));
+        return EntityCodec.decodeUsage(store.query(ByteBuffer.wrap(query))).pending();
+    }
+
+    @Test
+    void anIdCountsForAnHourAndThenAnew() {
+        List<Long> stored = new ArrayList<>();
+        for (long nanos : new long[] {0, HOUR - 1, HOUR, HOUR + 1, 2 * HOUR - 1, 2 * HOUR}) {
+            apply(nanos, new EntityCommand.Send(new Target("cart", 1, 0, "ann"), "nightly", MESSAGE));
+            stored.add(pending("cart"));
+        }
+
+        assertThat(stored).containsExactly(1L, 1L, 2L, 2L, 2L, 3L);
+    }
+
+    @Test
+    void aMessageIsPassedOnToATypeThatIsFull() {
+        Target from = new Target("left", 1, 0, "ann");
+        EntityCommand.Send next = new EntityCommand.Send(new Target("full", 1, 1, "bob"), "", MESSAGE);
+        Grant grant = LockMessages.decode(Stores.apply(
+                store, LockMessages.encode(Acquire.candidate("slot", 0, Bytes.EMPTY, 1, Bytes.of("node")))));
+        Compare guard = Compare.leads("slot", grant.token());
+        apply(0, new EntityCommand.Send(from, "", MESSAGE));
+        apply(0, new EntityCommand.Send(new Target("full", 1, 0, "eve"), "", MESSAGE));
+        Item item = EntityCodec.decodeBatch(
+                        store.query(ByteBuffer.wrap(EntityCodec.encode(new EntityQuery.Due(from, 1)))))
+                .items()
+                .get(0);
+        Step.Change change = new Step.Change(false, null, List.of(), List.of(next));
+
+        assertThat(Stores.refused(() -> apply(0, new Step(from, guard, 0, null, change)))
+                        .reason())
+                .isEqualTo(Reason.QUOTA);
+        apply(0, new Step(from, guard, 0, new Step.Settlement(item.name(), item.revision(), null, null), change));
+
+        assertThat(List.of(pending("left"), pending("full"))).containsExactly(0L, 2L);
+    }
+}

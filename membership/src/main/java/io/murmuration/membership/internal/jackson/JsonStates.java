@@ -1,0 +1,139 @@
+package io.murmuration.membership.internal.jackson;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes a state that several releases of an application change. Fields that this release
+ * does not know stay in the JSON, unless the class names them in {@link JsonIgnoreProperties}.
+ * Thread-safe.
+ */
+public final class JsonStates<T> {
+
+    /** A state, and the names of the fields in its JSON that its classes do not have. */
+    public record Read<T>(T state, Set<String> unknown) {}
+
+    private static final ThreadLocal<Set<String>> UNKNOWN = new ThreadLocal<>();
+
+    /** The names of the fields that say to which subclass an object belongs. */
+    private static final Set<String> KIND_FIELDS = new CopyOnWriteArraySet<>(Set.of("@type"));
+
+    private static final JsonMapper MAPPER = JsonPayloads.builder()
+            .annotationIntrospector(new KeepingUnknown())
+            .addModules(JsonPayloads.modules())
+            .addHandler(new NotingUnknown())
+            .build();
+
+    private static final ObjectReader TREES = MAPPER.reader()
+            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+            .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+    /** Many classes have {@code ignoreUnknown} only so that they can be read. */
+    private static final class KeepingUnknown extends JacksonAnnotationIntrospector {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+            return super.findPropertyIgnoralByName(config, annotated).withoutIgnoreUnknown();
+        }
+
+        /** Jackson reports no unknown field of such a class. */
+        @Override
+        public @Nullable NameTransformer findUnwrappingNameTransformer(AnnotatedMember member) {
+            if (super.findUnwrappingNameTransformer(member) != null) {
+                throw new IllegalArgumentException(
+                        "a state cannot have @JsonUnwrapped, which would lose the fields of other releases");
+            }
+            return null;
+        }
+
+        @Override
+        public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
+            JsonTypeInfo.Value info = super.findPolymorphicTypeInfo(config, annotated);
+            if (info != null && info.getPropertyName() != null) {
+                KIND_FIELDS.add(info.getPropertyName());
+            }
+            return info;
+        }
+    }
+
+    private static final class NotingUnknown extends DeserializationProblemHandler {
+
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context, JsonParser json, JsonDeserializer<?> of, Object bean, String name) {
+            UNKNOWN.get().add(name);
+            return false;
+        }
+    }
+
+    private final JsonPayloads<T> payloads;
+
+    /** @throws IllegalArgumentException if the type is primitive */
+    public JsonStates(Class<T> type) {
+        payloads = new JsonPayloads<>(type);
+    }
+
+    /**
+     * Reads a state.
+     *
+     * @throws UnreadablePayloadException if these bytes are no JSON of the class
+     */
+    public Read<T> read(byte[] json) {
+        Set<String> unknown = new HashSet<>();
+        UNKNOWN.set(unknown);
+        try {
+            return new Read<>(payloads.read(MAPPER, json), unknown);
+        } finally {
+            UNKNOWN.remove();
+        }
+    }
+
+    /**
+     * Returns the JSON of a state.
+     *
+     * @throws IllegalArgumentException as {@link JsonPayloads#write} does
+     */
+    public byte[] write(T state) {
+        return payloads.write(state);
+    }
+
+    /**
+     * Does the same for a state that replaces one with unknown fields, and keeps these.
+     *
+     * @throws IllegalStateException if it cannot tell where one of them belongs
+     */
+    public byte[] write(T state, byte[] former) {
+        byte[] json = write(state);
+        // The application may have changed the objects that it has got.
+        Read<T> before = read(former);
+        try {
+            JsonNode next = TREES.readTree(json);
+            new UnknownFields(before.unknown(), KIND_FIELDS)
+                    .keep(TREES.readTree(former), TREES.readTree(write(before.state())), next);
+            return MAPPER.writeValueAsBytes(next);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the JSON of a state cannot be read again: " + e, e);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.murmuration.membership.internal.jackson;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.murmuration.membership.UnreadablePayloadException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** An old release saves the state of a newer one, and the other way round. */
+class JsonStatesTest {
+
+    record Line(String item, int count) {}
+
+    record Address(String city) {}
+
+    record Cart(String owner, Address address, List<Line> lines, Map<String, Line> gifts) {}
+
+    @JsonIgnoreProperties(value = "former", ignoreUnknown = true)
+    record Renewed(String owner) {}
+
+    private static final String NEWER = "{'owner':'ann','address':{'city':'Rome','zip':'00100'},"
+            + "'lines':[{'item':'pen','count':1,'price':1.10},{'item':'ink','count':2}],"
+            + "'gifts':{'a':{'item':'mug','count':1,'wrapped':true}},'coupon':{'off':12345678901234567890.10}}";
+
+    private static <T> String save(Class<T> type, String stored, UnaryOperator<T> change) {
+        JsonStates<T> states = new JsonStates<>(type);
+        byte[] json = stored.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        byte[] next = states.write(change.apply(states.read(json).state()), json);
+        return new String(next, StandardCharsets.UTF_8).replace('"', '\'');
+    }
+
+    private static String withLines(UnaryOperator<List<Line>> change) {
+        return save(
+                Cart.class, NEWER, cart -> new Cart("ann", cart.address(), change.apply(cart.lines()), cart.gifts()));
+    }
+
+    @Test
+    void fieldsThatAReleaseDoesNotKnowStayWhereTheyAre() {
+        assertThat(save(Cart.class, NEWER, cart -> cart)).isEqualTo(NEWER);
+        assertThat(save(Cart.class, NEWER, cart -> new Cart("bob", new Address("Oslo"), cart.lines(), cart.gifts())))
+                .isEqualTo(NEWER.replace("ann", "bob").replace("Rome", "Oslo"));
+    }
+
+    @Test
+    void theyFollowTheirElementAndGoWithIt() {
+        assertThat(withLines(lines -> List.of(new Line("new", 1), lines.get(1), lines.get(0))))
+                .contains("[{'item':'new','count':1},{'item':'ink','count':2},{'item':'pen','count':1,'price':1.10}]");
+        assertThat(withLines(lines -> lines.subList(1, 2))).contains("[{'item':'ink','count':2}]");
+    }
+
+    @Test
+    void aChangedElementWithSuchAFieldIsNotSaved() {
+        assertThatThrownBy(() -> withLines(lines -> List.of(new Line("pen", 2), lines.get(1))))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("'price'");
+    }
+
+    record Parcels(List<Line> open, Map<String, Line> shipped) {}
+
+    @Test
+    void theyFollowAnObjectThatMoves() {
+        String stored = "{'open':[{'item':'pen','count':1,'note':'gift'}],'shipped':{}}";
+
+        assertThat(save(
+                        Parcels.class,
+                        stored,
+                        was -> new Parcels(List.of(), Map.of("a", was.open().get(0)))))
+                .isEqualTo("{'open':[],'shipped':{'a':{'item':'pen','count':1,'note':'gift'}}}");
+    }
+
+    @Test
+    void objectsThatDifferOnlyInSuchAFieldAreNotMixedUp() {
+        String line = "{'item':'pen','count':%d,'for':'%s'}";
+        String twins = "{'open':[" + line.formatted(1, "ann") + "," + line.formatted(1, "bob") + "],'shipped':{}}";
+
+        assertThat(save(Parcels.class, twins, was -> was)).isEqualTo(twins);
+        assertThatThrownBy(() ->
+                        save(Parcels.class, twins, was -> new Parcels(was.open().subList(1, 2), Map.of())))
+                .hasMessageContaining("'for'");
+    }
+
+    record Unordered(Set<Line> lines, int saves) {
+
+        Unordered {
+            lines = lines.stream()
+                    .sorted(Comparator.comparing(Line::item))
+                    .collect(Collectors.toCollection(LinkedHashSet::new));
+        }
+    }
+
+    @Test
+    void aSetMayChangeItsOrder() {
+        String stored = "{'lines':[{'item':'pen','count':1,'n':1},{'item':'ink','count':1,'n':2}],'saves':1}";
+
+        assertThat(save(Unordered.class, stored, was -> new Unordered(was.lines(), 2)))
+                .isEqualTo("{'lines':[{'item':'ink','count':1,'n':2},{'item':'pen','count':1,'n':1}],'saves':2}");
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+    @JsonSubTypes({
+        @JsonSubTypes.Type(name = "charge", value = Charge.class),
+        @JsonSubTypes.Type(name = "refund", value = Refund.class)
+    })
+    interface Payment {}
+
+    record Charge(int charged) implements Payment {}
+
+    record Refund(int refunded) implements Payment {}
+
+    record Bill(Payment payment) {}
+
+    @Test
+    void anObjectOfAnotherClassGetsNoneOfThem() {
+        assertThat(save(
+                        Bill.class,
+                        "{'payment':{'kind':'charge','charged':5,'txn':7}}",
+                        was -> new Bill(new Refund(5))))
+                .isEqualTo("{'payment':{'kind':'refund','refunded':5}}");
+    }
+
+    static final class Flat {
+        @JsonUnwrapped
+        Address address = new Address("Rome");
+    }
+
+    @Test
+    void aClassWhoseUnknownFieldsJacksonHidesIsRefused() {
+        assertThatThrownBy(() -> save(Flat.class, "{'city':'Rome','newer':1}", was -> was))
+                .hasMessageContaining("@JsonUnwrapped");
+    }
+
+    @Test
+    void onlyAFieldThatTheClassNamesIsDropped() {
+        assertThat(save(Renewed.class, "{'owner':'ann','former':1,'newer':2}", state -> state))
+                .isEqualTo("{'owner':'ann','newer':2}");
+    }
+
+    @Test
+    void aFieldThatTheStoredStateLacksHasItsDefault() {
+        assertThat(save(Line.class, "{'item':'pen'}", line -> line)).isEqualTo("{'item':'pen','count':0}");
+    }
+
+    @Test
+    void aStateOfAnotherShapeIsNotRead() {
+        assertThatThrownBy(() -> save(Line.class, "{'item':'pen','count':'many'}", line -> line))
+                .isInstanceOf(UnreadablePayloadException.class);
+    }
+}

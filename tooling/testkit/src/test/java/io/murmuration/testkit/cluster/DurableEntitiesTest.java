@@ -1,0 +1,321 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.consensus.Effect;
+import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.durable.EntityCodec;
+import io.murmuration.consensus.durable.EntityCommand;
+import io.murmuration.testkit.cluster.Notebooks.Note;
+import io.murmuration.testkit.cluster.Notebooks.Notes;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The states and stored messages of durable entities. */
+@Tag("cluster")
+@MurmurationTest(nodes = 3)
+class DurableEntitiesTest {
+
+    private Cluster cluster;
+    private Notebooks books;
+
+    @BeforeEach
+    void keep(Cluster started) {
+        cluster = started;
+        books = new Notebooks(cluster);
+    }
+
+    private void pass(int seconds) {
+        cluster.time().advance(Duration.ofSeconds(seconds));
+    }
+
+    private static void isRefused(ThrowingCallable call, Reason reason, String text) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(CoordinationException.class, failure -> {
+                    assertThat(failure.reason()).isEqualTo(reason);
+                    assertThat(failure.outcome()).isEqualTo(Outcome.NOT_DONE);
+                })
+                .hasMessageContaining(text);
+    }
+
+    @Test
+    void aStateOutlivesItsLifeItsNodeAndAllNodes() {
+        books.startAll().save("ann", "one");
+        cluster.time().advance(Duration.ofSeconds(125));
+        assertThat(books.at(books.places.get("ann")).stats().active()).isZero();
+        books.save("ann", "two");
+        Node first = books.places.get("ann");
+        cluster.faults().crash(first);
+        pass(8);
+        books.save("ann", "three");
+        assertThat(books.places.get("ann")).isNotEqualTo(first);
+
+        cluster.nodes().forEach(cluster.faults()::crash);
+        cluster.faults().restart(cluster.nodes().toArray(Node[]::new));
+
+        assertThat(books.startAll().read("ann")).isEqualTo("one two three");
+        books.run("ann", notes -> Effect.delete());
+        assertThat(books.read("ann")).isEmpty();
+    }
+
+    @Test
+    void readsAndIdleEntitiesWriteNothing() {
+        books.startAll()
+                .run(
+                        "ann",
+                        notes -> Effect.save(notes.and("one")).remind("later", Duration.ofDays(1), new Note("later")));
+        long before = books.revision();
+
+        assertThat(books.read("ann")).isEqualTo("one");
+        assertThat(books.read("bob")).isEmpty();
+        pass(150);
+
+        assertThat(books.revision()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void anEntityThatIsCutOffGivesNoAnswerFromItsCopy() {
+        books.startAll().save("ann", "one");
+        Node owner = books.places.get("ann");
+        cluster.faults().isolate(owner);
+
+        CompletableFuture<String> answer =
+                books.ask(owner, "ann", (entity, notes) -> Effect.none()).toCompletableFuture();
+        pass(3);
+
+        assertThat(answer.isDone() && !answer.isCompletedExceptionally()).isFalse();
+    }
+
+    @Test
+    void aHandlerThatThrowsChangesNothing() {
+        books.startAll().save("ann", "one");
+
+        isRefused(
+                () -> books.run("ann", notes -> {
+                    notes.texts().add("two");
+                    throw new IllegalStateException("as the test wants");
+                }),
+                Reason.MACHINE,
+                "as the test wants");
+        isRefused(() -> books.run("ann", notes -> Effect.save("text")), Reason.MACHINE, "saves a java.lang.String");
+        isRefused(() -> books.save("ann", "x".repeat(1 << 20)), Reason.TOO_LARGE, "the limit is 1048576");
+
+        assertThat(books.read("ann")).isEqualTo("one");
+    }
+
+    @Test
+    void messagesTakeEffectOnceAndInOrderWhileNodesCrashAndPause() {
+        books.startAll();
+        List<String> sent = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            Note note = new Note("n" + i);
+            sent.add(note.text());
+            EntityRef<Notebooks.Command> bob = books.entity("bob");
+            books.run("ann", notes -> Effect.none().send(bob, note));
+            Node node = cluster.node(i / 10 + 1);
+            if (i == 5 || i == 25) {
+                cluster.faults().crash(node);
+                pass(7);
+                cluster.faults().restart(node);
+                books.startAll();
+            } else if (i == 15) {
+                cluster.faults().pause(node);
+                pass(7);
+                cluster.faults().resume(node);
+                pass(5);
+            }
+        }
+        pass(3);
+
+        assertThat(books.read("bob")).isEqualTo(String.join(" ", sent));
+    }
+
+    @Test
+    void theCallsOfOneNodeKeepTheirOrderAndAnIdIsTakenOnce() {
+        books.startAll();
+        List<String> sent = IntStream.range(0, 100).mapToObj(i -> "n" + i).toList();
+        EntityRef<Notebooks.Command> ann = books.entity("ann");
+
+        sent.forEach(text -> ann.send(new Note(text), text));
+        pass(1);
+        cluster.await(books.at(cluster.follower()).entity("ann").send(new Note("again"), "n7"));
+        cluster.await(books.entity("bob").send(new Note("other"), "n7"));
+        pass(1);
+
+        assertThat(books.read("ann")).isEqualTo(String.join(" ", sent));
+        assertThat(books.read("bob")).isEqualTo("other");
+    }
+
+    @Test
+    void aMessageThatKeepsFailingIsSetAsideAndLaterOnesPassIt() {
+        books.poisons.add("bad");
+        books.startAll().entity("ann").send(new Note("bad"));
+        books.entity("ann").send(new Note("good"));
+
+        pass(12);
+        assertThat(books.read("ann")).isEmpty();
+        pass(5);
+
+        assertThat(books.read("ann")).isEqualTo("good");
+        assertThat(books.events)
+                .filteredOn(WorkerEvent.SetAside.class::isInstance)
+                .singleElement()
+                .asString()
+                .contains("ann", "has failed 5 times", "as the test wants");
+        assertThat(books.at(books.places.get("ann")).stats().setAside()).isEqualTo(1);
+    }
+
+    @Test
+    void aQuotaRefusesGrowthAndDelaysMessagesWithoutFailingThem() {
+        books.options = type -> type.withQuota(10_000);
+        books.startAll().save("ann", "a".repeat(6_000));
+
+        isRefused(() -> books.save("bob", "b".repeat(5_000)), Reason.QUOTA, "withQuota");
+        isRefused(() -> cluster.await(books.entity("bob").send(new Note("b".repeat(5_000)))), Reason.QUOTA, "10000");
+        books.run("ann", notes -> Effect.save(new Notes(List.of("A".repeat(6_000)))));
+        cluster.await(books.entity("bob").send(new Notebooks.Grow(4_000)));
+        pass(1);
+        assertThat(books.read("bob"))
+                .as("a backlog may exceed the quota a little")
+                .hasSize(4_000);
+        books.run("bob", notes -> Effect.delete());
+        cluster.await(books.entity("bob").send(new Notebooks.Grow(6_000)));
+        pass(60);
+        assertThat(books.read("bob")).isEmpty();
+        assertThat(books.at(books.places.get("bob")).stats().late()).isGreaterThan(Duration.ofSeconds(50));
+
+        books.run("ann", notes -> Effect.delete());
+        pass(20);
+
+        assertThat(books.read("bob")).hasSize(6_000);
+        assertThat(books.events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void anErrorOfAClassIsAFailureOfTheMessageAndEndsNoNode() {
+        books.poisons.add("error");
+        books.startAll().entity("ann").send(new Note("error"));
+
+        cluster.await("it is set aside", () -> books.events.stream().anyMatch(WorkerEvent.SetAside.class::isInstance));
+    }
+
+    @Test
+    void aRetryBringsNoReminderBackThatWasCancelledMeanwhile() {
+        books.poisons.add("expired");
+        books.startAll();
+        List<String> ids = List.of("cancelled", "replaced", "deleted", "kept");
+        ids.forEach(id -> books.run(id, notes -> Effect.none().remind("r", Duration.ZERO, new Note("expired"))));
+        pass(20);
+        books.run("cancelled", notes -> Effect.none().forget("r"));
+        books.run("replaced", notes -> Effect.none().remind("r", Duration.ofDays(1), new Note("expired")));
+        books.run("deleted", notes -> Effect.delete());
+        books.poisons.clear();
+
+        byte[] retry = EntityCodec.encode(new EntityCommand.MoveDead("notes", 0, true));
+        cluster.await(cluster.leader().coordination().kv().client().command(() -> retry, EntityCodec::decodeResult));
+        pass(1);
+
+        assertThat(ids).extracting(books::read).containsExactly("", "", "", "expired");
+    }
+
+    @Test
+    void nothingIsStoredForEntitiesThatRunWithoutAState() {
+        cluster.node(1)
+                .coordination()
+                .entities(EntityType.of("notes", Notebooks.Command.class, books.slots, entity -> Behaviors.ignore()));
+        pass(1);
+
+        isRefused(
+                () -> cluster.await(books.at(cluster.node(2)).entity("ann").send(new Note("one"))),
+                Reason.UNSUPPORTED,
+                "as durable entities");
+        pass(1);
+        assertThat(books.at(cluster.node(2)).stats().refusal()).contains(", durable here");
+    }
+
+    record Shapeless(Runnable work) implements Notebooks.Command {}
+
+    @Test
+    void aMessageThatCannotBeReadIsNotStored() {
+        record Idle(int nothing) implements Runnable {
+            @Override
+            public void run() {}
+        }
+
+        isRefused(
+                () -> cluster.await(books.startAll().entity("ann").send(new Shapeless(new Idle(1)))),
+                Reason.MALFORMED,
+                "");
+    }
+
+    @Test
+    void entitiesShareNoEmptyState() {
+        books.startAll().run("ann", notes -> {
+            notes.texts().add("of ann");
+            return Effect.save(notes);
+        });
+
+        assertThat(books.read("bob")).isEmpty();
+    }
+
+    @Test
+    @MurmurationTest(nodes = 1, config = "murmuration.consensus.store.quota = 1 MiB")
+    void effectsThatAddNoBytesWorkInAFullStore() {
+        books.startAll().save("ann", "before");
+        books.save("bob", "one");
+        books.run("eve", notes -> Effect.none().remind("r", Duration.ofSeconds(30), new Note("fired")));
+        Kv kv = cluster.node(1).coordination().kv();
+        int number = 0;
+        for (int size : new int[] {10_000, 100, 1}) {
+            while (cluster.await(kv.put("data/" + number++, "x".repeat(size)).handle((done, full) -> full == null))) {
+                assertThat(number).isLessThan(1_000);
+            }
+        }
+
+        isRefused(() -> books.save("ann", "x".repeat(1_000)), Reason.QUOTA, "the store is full");
+        books.run("ann", notes -> Effect.save(new Notes(List.of("behind"))));
+        pass(31);
+        books.run("bob", notes -> Effect.delete());
+
+        assertThat(List.of(books.read("ann"), books.read("bob"), books.read("eve")))
+                .containsExactly("behind", "", "fired");
+    }
+
+    @Test
+    void aMessageThatIsStoredBeforeItsTypeIsDescribedComes() {
+        cluster.await(books.entity("ann").send(new Note("first")));
+        pass(1);
+
+        assertThat(books.read("ann")).isEqualTo("first");
+    }
+
+    @Test
+    @MurmurationTest(nodes = 1)
+    void theNumberOfSlotsStaysWhileRemindersAreStored() {
+        books.startAll().run("ann", notes -> Effect.none().remind("r", Duration.ofHours(1), new Note("fired")));
+        cluster.faults().leave(cluster.node(1));
+        cluster.faults().restart(cluster.node(1));
+
+        books.slots = 7;
+        books.startAll();
+        pass(20);
+
+        assertThat(books.at(cluster.node(1)).stats().refusal()).contains("while reminders or messages are stored");
+    }
+}

@@ -1,0 +1,47 @@
+package io.murmuration.lab.durable;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.durable.Payload;
+
+/**
+ * A command of an account.
+ *
+ * @param number of the client's order. What follows from an order has its number
+ * @param other the account that gets or has sent the money, or the name of a reminder
+ * @param amount of money; for a reminder, when it is due, or how many ticks it has
+ */
+record Order(Kind kind, long number, String other, long amount) {
+
+    enum Kind {
+        READ,
+        TRANSFER,
+        CREDIT,
+        /** Follows a transfer to an entity that is not durable. */
+        NOTE,
+        REMIND,
+        FORGET,
+        FIRE,
+        /** Sets a repeated reminder, which cancels itself after some ticks. */
+        REPEAT,
+        TICK,
+        POISON
+    }
+
+    static Order parse(String text) {
+        String[] words = text.split(" ", -1);
+        return new Order(Kind.valueOf(words[0]), Long.parseLong(words[1]), words[2], Long.parseLong(words[3]));
+    }
+
+    Order as(Kind next, String of) {
+        return new Order(next, number, of, amount);
+    }
+
+    Payload payload() {
+        return new Payload(0, "", "", Bytes.of(toString()));
+    }
+
+    @Override
+    public String toString() {
+        return kind + " " + number + " " + other + " " + amount;
+    }
+}
