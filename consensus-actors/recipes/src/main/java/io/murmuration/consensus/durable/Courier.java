@@ -96,7 +96,9 @@ public final class Courier {
         boolean mustRepeat;
         boolean hasProgressed;
 
-        /** What is being delivered or written; null while it reads, or stops keeping alive. */
+        /**
+         * The item that is delivered or written; null during a read, or the end of a keep-alive.
+         */
         @Nullable
         Item item;
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Ending(Kind kind, @Nullable Loss loss) {
 
-    /** What that means for a reminder or a stored message. */
+    /** The consequence for a reminder or a stored message. */
     public enum Kind {
         /** A durable entity has settled it, in the step of its effect. */
         SETTLED,

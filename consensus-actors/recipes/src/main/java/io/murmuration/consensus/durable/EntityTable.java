@@ -214,7 +214,7 @@ public final class EntityTable {
         }
     }
 
-    /** What a command does to the bytes of one type. */
+    /** The bytes that a command adds to one type, and their limit. */
     private static final class Share {
         long limitBytes = Long.MAX_VALUE;
         long addedBytes;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/** What a node keeps and does for a slot depends on the reminders of that slot alone. */
+/** The cost of taking a slot over depends only on the reminders of that slot. */
 @Tag("lab")
 class ManyEntitiesTest implements Courier.Effects {
 
