@@ -258,6 +258,11 @@ final class Incoming implements Connection.Owner {
         return reader != null;
     }
 
+    /** Each client asks that now and then. It is answered without a place, and displaces nobody. */
+    private static boolean areAboutGroup(List<Packet> packets) {
+        return packets.stream().allMatch(packet -> requestOf(packet) instanceof Request.DescribeGroup);
+    }
+
     private static boolean needsLeader(Packet packet) {
         Request request = requestOf(packet);
         if (request instanceof Request.Query query) {
@@ -296,7 +301,7 @@ final class Incoming implements Connection.Owner {
 
     @Override
     public void received(List<Packet> packets) {
-        if (onTrial && (!connection.isOpen() || !claimsPlace(packets))) {
+        if (onTrial && (!connection.isOpen() || (!areAboutGroup(packets) && !claimsPlace(packets)))) {
             return;
         }
         if (!writes && packets.stream().anyMatch(Incoming::mayChange)) {

@@ -141,6 +141,11 @@ final class Outgoing implements Connection.Owner {
             return;
         }
         isUsed = true;
+        connect();
+    }
+
+    /** Opens the connection, unless there is one or it has to back off. */
+    void connect() {
         if (state == State.IDLE) {
             dial();
         }

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.transport;
 
 import akka.annotation.InternalApi;
+import io.murmuration.consensus.raft.RaftMessage;
 import io.murmuration.consensus.wire.Lane;
 import io.murmuration.consensus.wire.LinkFrame;
 import io.murmuration.consensus.wire.Packet;
@@ -198,13 +199,20 @@ public final class SocketTransport implements Transport {
                 return;
             }
         }
-        Lane wanted = Lane.of(packet);
+        laneOf(lanes, to, Lane.of(packet)).send(packet);
+        if (packet instanceof Packet.ToReplica replica && replica.message() instanceof RaftMessage.RequestVote) {
+            // The handshake passes while the votes are stored, and not before the first entry.
+            laneOf(lanes, to, Lane.LOG).connect();
+        }
+    }
+
+    private Outgoing laneOf(@Nullable Outgoing[] lanes, String to, Lane wanted) {
         Outgoing lane = lanes[wanted.number()];
         if (lane == null) {
             lane = new Outgoing(this, shared, to, wanted, random);
             lanes[wanted.number()] = lane;
         }
-        lane.send(packet);
+        return lane;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.RaftMessage.AppendEntries;
 import io.murmuration.consensus.raft.RaftMessage.Heartbeat;
+import io.murmuration.consensus.raft.RaftMessage.RequestVote;
 import io.murmuration.consensus.transport.SocketSettings.Bounds;
 import io.murmuration.consensus.transport.SocketSettings.Patience;
 import io.murmuration.consensus.transport.TestTransport.Closed;
@@ -88,6 +89,14 @@ class SocketTransportTest {
                 .isInstanceOfSatisfying(
                         Packet.Answer.class,
                         answer -> assertThat(answer.response().id()).isEqualTo(1));
+    }
+
+    @Test
+    void aCandidateConnectsForItsEntriesWhileItAsksForVotes() throws InterruptedException {
+        here.send(there, new Packet.ToReplica(GROUP, new RequestVote(1, 2, 3, 5, 2, true, false)));
+
+        there.next(Received.class);
+        ObservedPortTest.await(() -> here.stats().connectionsOpened() == 2);
     }
 
     @Test
@@ -338,6 +347,10 @@ class SocketTransportTest {
             leader.next(Received.class);
             watcher.send(leader, new Packet.Ask(GROUP, new Request.CancelWatch(1)));
             assertThat(watcher.next(Unreachable.class).why()).contains("no room");
+
+            writer.send(leader, query(2));
+            assertThat(leader.next(Received.class).packet()).isEqualTo(query(2));
+            assertThat(leader.clients().refused()).isEqualTo(1);
 
             writer.send(leader, write);
             assertThat(leader.next(Received.class).packet()).isEqualTo(write);
