@@ -114,7 +114,7 @@ final class TreeIndex {
         return blocker(request) == NOBODY;
     }
 
-    /** Returns the newest blocker, so that a line of writers wakes one by one. */
+    /** Returns the newest blocker that waits, so that a line of writers wakes one by one. */
     private long blocker(LockEntry request) {
         long place = place(request);
         long newest = NOBODY;
@@ -122,9 +122,20 @@ final class TreeIndex {
             NavigableSet<Mark> before =
                     marks.subSet(new Mark(spot, false, 0), true, new Mark(spot, true, place), false);
             Mark last = firstOfAnother(before.descendingSet(), request);
+            last = last == null || last.waits() ? last : middleHolder(last, request);
             newest = last == null ? newest : Math.max(newest, last.ticket());
         }
         return newest == NOBODY && isClosed(request.names().get(0) + "/") ? DELAY : newest;
+    }
+
+    /**
+     * Holders mostly leave in their order or against it. Either way, half of them have gone before
+     * those who wait for the one in the middle are looked at again.
+     */
+    private @Nullable Mark middleHolder(Mark last, LockEntry request) {
+        Mark first = Objects.requireNonNull(marks.ceiling(new Mark(last.spot(), false, 0)));
+        Mark middle = new Mark(last.spot(), false, (first.ticket() + last.ticket()) >>> 1);
+        return firstOfAnother(marks.subSet(middle, true, last, true), request);
     }
 
     private @Nullable Mark firstOfAnother(Iterable<Mark> among, LockEntry request) {

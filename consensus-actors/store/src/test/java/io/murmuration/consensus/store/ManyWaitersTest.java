@@ -69,6 +69,27 @@ class ManyWaitersTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readersOfATreeWaitForTheWritersOfItsLeaves(boolean backwards) {
+        assertNoFasterGrowth(each -> {
+            Store store = new Store(session -> true);
+            for (int i = 0; i < each; i++) {
+                apply(store, LockMessages.encode(Acquire.tree("a/" + i, LockMode.EXCLUSIVE, 1, Bytes.of("w" + i))));
+            }
+            for (int i = 0; i < each; i++) {
+                apply(store, LockMessages.encode(Acquire.tree("a", LockMode.SHARED, 1, Bytes.of("r" + i))));
+            }
+            for (int i = 0; i < each; i++) {
+                int leaf = backwards ? each - 1 - i : i;
+                apply(
+                        store,
+                        LockMessages.encode(new Release(LockSpace.TREES, "a/" + leaf, 1, Bytes.of("w" + leaf), 0)));
+            }
+            return store.effort();
+        });
+    }
+
     /** Those that leave in their order or against it; the next group arrives meanwhile. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
