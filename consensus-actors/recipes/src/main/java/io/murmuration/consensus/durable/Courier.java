@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * delivers one item after the other. So a backlog stays in the store, and whatever goes wrong ends
  * with another visit.
  *
+ * <p>An item may end the process that handles it, and then would end that of each next holder of
+ * the slot. So one that the former holder may have been handling is <em>on trial</em>: a failure is
+ * stored before its delivery, and taken back if it only has to wait.
+ *
  * <p>Pure and single-threaded; times are those of the wall clock.
  */
 public final class Courier {
@@ -63,6 +67,8 @@ public final class Courier {
      */
     private static final long SLOW_MILLIS = 1_000;
 
+    private static final String ENDS_NODES = "its node has ended each time before it was handled";
+
     /** An entity that is kept alive has failed again if it ends within this time. */
     private static final long STABLE_MILLIS = 60_000;
 
@@ -82,6 +88,16 @@ public final class Courier {
         int restarts;
     }
 
+    /** What is stored about the failure of an item in advance. */
+    private enum Trial {
+        NONE,
+        /** It is being written. */
+        OPENING,
+        OPEN,
+        /** It is being taken back. */
+        CLOSING
+    }
+
     private static final class Visit {
         final String id;
         final long sinceMillis;
@@ -95,6 +111,7 @@ public final class Courier {
         long deliveredMillis;
         boolean mustRepeat;
         boolean hasProgressed;
+        boolean hasPassedMessage;
 
         /**
          * The item that is delivered or written; null during a read, or the end of a keep-alive.
@@ -105,6 +122,8 @@ public final class Courier {
         /** Why the item has failed, while that is written. */
         @Nullable
         String error;
+
+        Trial trial = Trial.NONE;
 
         Visit(String id, long sinceMillis, int pauses) {
             this.id = id;
@@ -131,6 +150,9 @@ public final class Courier {
     private final TreeSet<Appointment> repeated =
             new TreeSet<>(Comparator.comparingLong(Appointment::sinceMillis).thenComparing(Appointment::id));
 
+    /** What has not changed since this revision is from a former holder of the slot. */
+    private long inheritedRevision;
+
     /**
      * @param targets returns the entity of an id
      * @param atOnce the limit for visits that are under way and not slow
@@ -145,6 +167,7 @@ public final class Courier {
 
     /** Takes a page of the slot's agenda. The changes since the first page must follow. */
     public void listed(EntityQuery.Page page, long nowMillis) {
+        inheritedRevision = inheritedRevision == 0 ? page.revision() : inheritedRevision;
         page.appointments().forEach(each -> expect(each.id(), each.dueMillis(), nowMillis));
         tick(nowMillis);
     }
@@ -268,6 +291,7 @@ public final class Courier {
 
     private void proceed(Visit visit, long nowMillis) {
         visit.error = null;
+        visit.trial = Trial.NONE;
         visit.deliveredMillis = 0;
         Item item = visit.items.poll();
         visit.item = item;
@@ -277,10 +301,56 @@ public final class Courier {
             keep(visit, nowMillis);
         } else if (item.isSkipped(startMillis)) {
             write(visit, item.handled(startMillis - 1));
+        } else if (isSuspect(visit, item)) {
+            tryOut(visit, item, nowMillis);
         } else {
-            visit.deliveredMillis = nowMillis;
-            effects.deliver(visit.id, item, item.handled(nowMillis));
+            deliver(visit, item, nowMillis);
         }
+    }
+
+    private void deliver(Visit visit, Item item, long nowMillis) {
+        visit.deliveredMillis = nowMillis;
+        effects.deliver(visit.id, item, item.handled(nowMillis));
+    }
+
+    /** A message behind another one was not begun, so a backlog costs few further writes. */
+    private boolean isSuspect(Visit visit, Item item) {
+        Pending.Progress progress = item.value().progress();
+        boolean wasDue = progress.dueMillis() <= startMillis && (item.isReminder() || !visit.hasPassedMessage);
+        return item.hasNoTryLeft() || (item.revision() <= inheritedRevision && (wasDue || progress.failures() > 0));
+    }
+
+    private void tryOut(Visit visit, Item item, long nowMillis) {
+        long turnMillis = startMillis + item.delayMillis();
+        if (item.hasNoTryLeft()) {
+            fail(visit, item, ENDS_NODES, nowMillis);
+        } else if (nowMillis < turnMillis && nowMillis >= startMillis) {
+            visit.items.clear();
+            visit.nextMillis = turnMillis;
+            proceed(visit, nowMillis);
+        } else {
+            visit.trial = Trial.OPENING;
+            write(visit, item.tried());
+        }
+    }
+
+    private void fail(Visit visit, Item item, String why, long nowMillis) {
+        visit.error = why;
+        write(visit, item.failed(nowMillis, why));
+    }
+
+    /** The slot stops in good order, which is no failure of the items that are on trial. */
+    public void stop() {
+        for (Visit visit : visits.values()) {
+            if (visit.trial == Trial.OPEN && visit.deliveredMillis != 0) {
+                closeTrial(visit);
+            }
+        }
+    }
+
+    private void closeTrial(Visit visit) {
+        visit.trial = Trial.CLOSING;
+        write(visit, Objects.requireNonNull(visit.item).untried());
     }
 
     private void keep(Visit visit, long nowMillis) {
@@ -332,16 +402,21 @@ public final class Courier {
             case SETTLED -> settled(visit, nowMillis);
             case HANDLED -> write(visit, item.handled(deliveredMillis));
             case GONE -> lookAgain(visit, nowMillis);
-            case FAILED -> {
-                visit.error = ending.why();
-                write(visit, item.failed(nowMillis, ending.why()));
+            case FAILED -> fail(visit, item, ending.why(), nowMillis);
+            case POSTPONED -> {
+                if (visit.trial == Trial.OPEN) {
+                    visit.error = ending.why();
+                    closeTrial(visit);
+                } else {
+                    postpone(visit, ending.why(), nowMillis);
+                }
             }
-            case POSTPONED -> postpone(visit, ending.why(), nowMillis);
         }
     }
 
     private void settled(Visit visit, long nowMillis) {
         visit.hasProgressed = true;
+        visit.hasPassedMessage |= !Objects.requireNonNull(visit.item).isReminder();
         proceed(visit, nowMillis);
     }
 
@@ -360,6 +435,12 @@ public final class Courier {
         if (result.verdict() == EntityCommand.Verdict.FENCED) {
             visit.items.clear();
             postpone(visit, "its slot has moved", nowMillis);
+        } else if (visit.trial == Trial.CLOSING) {
+            postpone(visit, String.valueOf(error), nowMillis);
+        } else if (visit.trial == Trial.OPENING && result.verdict() == EntityCommand.Verdict.DONE) {
+            visit.trial = Trial.OPEN;
+            visit.item = new Item(item.name(), result.revision(), item.value());
+            deliver(visit, visit.item, nowMillis);
         } else if (result.verdict() != EntityCommand.Verdict.DONE || (error != null && !item.isLastTry())) {
             lookAgain(visit, nowMillis);
         } else {

@@ -24,6 +24,7 @@ public final class EntityCodec {
     private static final int SEND = 2;
     private static final int DELETE = 3;
     private static final int MOVE_DEAD = 4;
+    private static final int SKIP = 5;
 
     private static final int LOAD = 1;
     private static final int DUE = 2;
@@ -45,6 +46,8 @@ public final class EntityCodec {
                 write(out.u1(SEND), send);
             } else if (command instanceof EntityCommand.Delete delete) {
                 out.u1(DELETE).text(delete.type()).text(delete.id());
+            } else if (command instanceof EntityCommand.Skip skip) {
+                out.u1(SKIP).text(skip.type()).text(skip.id());
             } else if (command instanceof EntityCommand.MoveDead move) {
                 out.u1(MOVE_DEAD).text(move.type()).i8(move.number()).flag(move.retries());
             }
@@ -113,6 +116,7 @@ public final class EntityCodec {
             case STEP -> new Step(Target.read(in), guard(in), in.i8(), settlement(in), change(in));
             case SEND -> send(in);
             case DELETE -> new EntityCommand.Delete(Target.readType(in), Target.readId(in));
+            case SKIP -> new EntityCommand.Skip(Target.readType(in), Target.readId(in));
             case MOVE_DEAD -> new EntityCommand.MoveDead(Target.readType(in), in.i8(), in.flag());
             default -> throw StoreFormat.unknown("command of entities", kind);
         };

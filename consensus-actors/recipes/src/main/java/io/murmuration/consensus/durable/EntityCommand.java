@@ -1,7 +1,8 @@
 package io.murmuration.consensus.durable;
 
 /** A change of what entities have stored. Each applies at one revision, or not at all. */
-public sealed interface EntityCommand permits Step, EntityCommand.Send, EntityCommand.Delete, EntityCommand.MoveDead {
+public sealed interface EntityCommand
+        permits Step, EntityCommand.Send, EntityCommand.Delete, EntityCommand.Skip, EntityCommand.MoveDead {
 
     /**
      * Stores a message.
@@ -12,6 +13,9 @@ public sealed interface EntityCommand permits Step, EntityCommand.Send, EntityCo
 
     /** Deletes the state and the reminders of an entity, wherever it runs. */
     record Delete(String type, String id) implements EntityCommand {}
+
+    /** Sets the first message aside that waits for an entity. */
+    record Skip(String type, String id) implements EntityCommand {}
 
     /**
      * Deletes messages that were set aside, or stores them again behind the others.
@@ -35,7 +39,7 @@ public sealed interface EntityCommand permits Step, EntityCommand.Send, EntityCo
      * The answer of the store.
      *
      * @param revision the newest one after the command
-     * @param count of the keys that it has deleted or stored again, for an operator
+     * @param count of the keys that it has deleted, set aside or stored again, for an operator
      */
     record Result(long revision, Verdict verdict, int count) {}
 }

@@ -175,6 +175,8 @@ public final class EntityTable {
                 return new RequiredRights("send to entity").write(all(send.to().type()));
             } else if (command instanceof EntityCommand.Delete delete) {
                 return new RequiredRights("delete entity", delete.type() + " " + delete.id()).write(all(delete.type()));
+            } else if (command instanceof EntityCommand.Skip skip) {
+                return new RequiredRights("skip message", skip.type() + " " + skip.id()).write(all(skip.type()));
             }
             EntityCommand.MoveDead move = (EntityCommand.MoveDead) command;
             return new RequiredRights(move.retries() ? "retry dead messages" : "delete dead messages")
@@ -252,11 +254,27 @@ public final class EntityTable {
             } else if (command instanceof EntityCommand.Send send) {
                 send(send, quotaOf(send.to()));
             } else if (command instanceof EntityCommand.Delete delete) {
-                EntityKeys type = new EntityKeys(delete.type());
-                delete(new Target(delete.type(), Math.max(1, storedSlots(type)), 0, delete.id()));
+                delete(stored(delete.type(), delete.id()));
                 count = values.size();
+            } else if (command instanceof EntityCommand.Skip skip) {
+                skip(stored(skip.type(), skip.id()));
             } else if (command instanceof EntityCommand.MoveDead move) {
                 moveDead(move);
+            }
+        }
+
+        private Target stored(String type, String id) {
+            return new Target(type, Math.max(1, storedSlots(new EntityKeys(type))), 0, id);
+        }
+
+        private void skip(Target entity) {
+            Bytes prefix = entity.pending();
+            KeyValue first = keys.first(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)));
+            if (first != null) {
+                Bytes name =
+                        EntityKeys.part(first.key(), prefix.size(), first.key().size());
+                settle(entity, new Step.Settlement(name, first.modRevision(), null, "an operator has skipped it"));
+                count = 1;
             }
         }
 
@@ -505,6 +523,13 @@ public final class EntityTable {
         }
 
         private CoordinationException full(EntityKeys type, Share share) {
+            if (share.addedBytes > share.limitBytes) {
+                // A stored message would wait for room for ever, and all behind it.
+                return CoordinationException.refused(
+                        Reason.TOO_LARGE,
+                        share.addedBytes + " bytes are more than the whole quota of the entities '" + type.type()
+                                + "': raise it (withQuota)");
+            }
             return CoordinationException.refused(
                     Reason.QUOTA,
                     "the entities '" + type.type() + "' have stored " + host.bytesOf(type.prefix()) + " bytes, and "

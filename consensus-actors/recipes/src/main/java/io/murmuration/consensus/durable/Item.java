@@ -53,18 +53,49 @@ public record Item(Bytes name, long revision, Pending value) {
         return new Step.Settlement(name, revision, Pending.Progress.at(tick + (missed + 1) * period), null);
     }
 
+    /**
+     * Returns what becomes of it before a delivery that its node may not survive: it counts as
+     * failed until something else is known.
+     */
+    Step.Settlement tried() {
+        Pending.Progress before = value.progress();
+        return with(new Pending.Progress(before.dueMillis(), before.tickMillis(), before.failures() + 1));
+    }
+
+    /** Takes that back. */
+    Step.Settlement untried() {
+        return with(value.progress());
+    }
+
+    private Step.Settlement with(Pending.Progress next) {
+        return new Step.Settlement(name, revision, next, null);
+    }
+
+    /**
+     * Returns how long after the start of its slot it is tried. Those that have failed together,
+     * since one of them has ended their node, are then apart.
+     */
+    long delayMillis() {
+        int failures = Math.min(value.progress().failures(), MAX_FAILURES - 1);
+        long spread = Bytes.of(Long.toString(revision)).concat(name).fingerprint();
+        return failures == 0 ? 0 : Math.floorMod(spread, FIRST_PAUSE_MILLIS << failures);
+    }
+
+    boolean hasNoTryLeft() {
+        return value.progress().failures() >= MAX_FAILURES;
+    }
+
     /** Returns whether one more failure is its last. */
     boolean isLastTry() {
         return value.progress().failures() + 1 >= MAX_FAILURES;
     }
 
-    /** Does the same after a failure. A repeated reminder gives up only its tick. */
+    /** Returns what becomes of it after a failure. A repeated reminder gives up only its tick. */
     Step.Settlement failed(long nowMillis, String why) {
         Pending.Progress before = value.progress();
         if (!isLastTry()) {
             long due = nowMillis + (FIRST_PAUSE_MILLIS << before.failures());
-            return new Step.Settlement(
-                    name, revision, new Pending.Progress(due, before.tickMillis(), before.failures() + 1), null);
+            return with(new Pending.Progress(due, before.tickMillis(), before.failures() + 1));
         }
         return value.repetition() == null
                 ? new Step.Settlement(name, revision, null, why.substring(0, Math.min(why.length(), ERROR_CHARS)))

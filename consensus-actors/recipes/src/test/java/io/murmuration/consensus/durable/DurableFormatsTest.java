@@ -65,6 +65,7 @@ class DurableFormatsTest {
                         "empty step", new Step(ZOE, guard, Step.ANY, null, Step.Change.NONE),
                         "send", send,
                         "delete", new EntityCommand.Delete("cart", "Zoë"),
+                        "skip", new EntityCommand.Skip("cart", "Zoë"),
                         "move dead", new EntityCommand.MoveDead("cart", 5, true))
                 .forEach((name, command) ->
                         formats.format(name, command, EntityCodec::encode, DurableFormatsTest::read));

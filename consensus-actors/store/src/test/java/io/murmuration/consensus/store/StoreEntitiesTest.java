@@ -53,7 +53,7 @@ class StoreEntitiesTest {
     @Test
     void aMessageIsPassedOnToATypeThatIsFull() {
         Target from = new Target("left", 1, 0, "ann");
-        EntityCommand.Send next = new EntityCommand.Send(new Target("full", 1, 1, "bob"), "", MESSAGE);
+        EntityCommand.Send next = new EntityCommand.Send(new Target("full", 1, 400, "bob"), "", MESSAGE);
         Grant grant = LockMessages.decode(Stores.apply(
                 store, LockMessages.encode(Acquire.candidate("slot", 0, Bytes.EMPTY, 1, Bytes.of("node")))));
         Compare guard = Compare.leads("slot", grant.token());

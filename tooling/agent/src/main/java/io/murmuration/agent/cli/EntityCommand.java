@@ -18,7 +18,13 @@ import picocli.CommandLine.Spec;
         name = "entity",
         description = "Lists, prints and deletes the states of durable entities, and their dead messages.",
         mixinStandardHelpOptions = true)
-@Subcommands({EntityCommand.Show.class, EntityCommand.Get.class, EntityCommand.Delete.class, EntityCommand.Dead.class})
+@Subcommands({
+    EntityCommand.Show.class,
+    EntityCommand.Get.class,
+    EntityCommand.Delete.class,
+    EntityCommand.Skip.class,
+    EntityCommand.Dead.class
+})
 final class EntityCommand implements Runnable {
 
     @Spec
@@ -132,6 +138,29 @@ final class EntityCommand implements Runnable {
             String entity = "entity '" + id + "' of " + type;
             print(answer, done -> List.of(entity + (deleted ? " is deleted" : " has no state and no reminders")));
             return deleted ? ExitCode.OK : ExitCode.FAILED;
+        }
+    }
+
+    /** Sets a message aside. */
+    @Command(
+            name = "skip",
+            description = "Sets the first durable message aside that waits for an entity, so that the others pass it.",
+            footer = {"", "Exit code 1 if none waits."})
+    static final class Skip extends OfType {
+
+        @Parameters(index = "1", paramLabel = "ID", description = "The entity.")
+        private String id = "";
+
+        @Override
+        int ask(NodeClient client) {
+            JsonNode answer =
+                    client.ask("POST", path("/entities/skip").with("id", id).toString());
+            boolean skipped = answer.path("skipped").asBoolean();
+            String entity = " for entity '" + id + "' of " + type;
+            print(
+                    answer,
+                    done -> List.of(skipped ? "a message" + entity + " is set aside" : "no message waits" + entity));
+            return skipped ? ExitCode.OK : ExitCode.FAILED;
         }
     }
 

@@ -208,6 +208,53 @@ class DurableEntitiesTest {
     }
 
     @Test
+    void anEffectThatIsLargerThanTheWholeQuotaFailsItsMessage() {
+        books.options = type -> type.withQuota(10_000);
+        books.startAll().entity("ann").send(new Notebooks.Grow(20_000));
+        books.entity("ann").send(new Note("good"));
+
+        pass(20);
+
+        assertThat(books.read("ann")).isEqualTo("good");
+        assertThat(books.events.toString()).contains("more than the whole quota");
+    }
+
+    @Test
+    void anOperatorSkipsAMessageThatWaits() {
+        books.options = type -> type.withQuota(10_000);
+        books.startAll().save("bob", "b".repeat(6_000));
+        books.entity("ann").send(new Notebooks.Grow(6_000));
+        books.entity("ann").send(new Note("good"));
+        pass(60);
+
+        byte[] skip = EntityCodec.encode(new EntityCommand.Skip("notes", "ann"));
+        cluster.await(cluster.leader().coordination().kv().client().command(() -> skip, EntityCodec::decodeResult));
+        pass(1);
+
+        assertThat(books.read("ann")).isEqualTo("good");
+    }
+
+    @Test
+    void aMessageThatWaitsThroughManyMovesHasNotFailed() {
+        books.options = type -> type.withQuota(10_000);
+        books.startAll().save("bob", "b".repeat(6_000));
+        books.entity("ann").send(new Notebooks.Grow(6_000));
+        for (int i = 0; i < 7; i++) {
+            pass(5);
+            Node node = books.places.get("ann");
+            cluster.faults().crash(node);
+            pass(8);
+            cluster.faults().restart(node);
+            books.startAll();
+        }
+
+        books.run("bob", notes -> Effect.delete());
+        pass(20);
+
+        assertThat(books.read("ann")).hasSize(6_000);
+    }
+
+    @Test
     void anErrorOfAClassIsAFailureOfTheMessageAndEndsNoNode() {
         books.poisons.add("error");
         books.startAll().entity("ann").send(new Note("error"));

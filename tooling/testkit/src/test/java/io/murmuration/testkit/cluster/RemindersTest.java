@@ -3,10 +3,12 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Effect;
 import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.testkit.cluster.Notebooks.Command;
@@ -21,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reminders and entities that are kept alive, durable or not. */
 @Tag("cluster")
@@ -161,6 +165,35 @@ class RemindersTest {
         pass(10);
 
         assertThat(log).containsExactly("work", "work", "next");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMessageComesAgainIfASupervisorHasRestartedItsEntity(boolean backsOff) {
+        Behavior<Command> failsThrice = Behaviors.receiveMessage(message -> {
+            log.add(((Note) message).text());
+            if (log.size() <= 3) {
+                throw new IllegalStateException("as the test wants");
+            }
+            return Behaviors.same();
+        });
+        SupervisorStrategy strategy = backsOff
+                ? SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), TEN, 0)
+                : SupervisorStrategy.restart();
+        EntityRef<Command> ann = cluster.node(1)
+                .coordination()
+                .entities(EntityType.of(
+                        "supervised",
+                        Command.class,
+                        1,
+                        entity -> Behaviors.supervise(failsThrice).onFailure(strategy)))
+                .entity("ann");
+
+        ann.send(new Note("first"));
+        ann.send(new Note("next"));
+        pass(30);
+
+        assertThat(log).containsExactly("first", "first", "first", "first", "next");
     }
 
     @Test

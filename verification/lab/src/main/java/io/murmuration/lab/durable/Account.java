@@ -56,7 +56,7 @@ record Account(long balance, String history) {
                 }
             }
             case FIRE -> Invariant.REMINDERS.require(bank.nowMillis() >= order.amount(), () -> order + " comes early");
-            case NOTE, POISON -> throw new IllegalStateException(id + " cannot handle " + order);
+            case NOTE, POISON, FATAL -> throw new IllegalStateException(id + " cannot handle " + order);
         }
         return new Step.Change(false, Bytes.of(next + history + "\n" + order), reminders, sends);
     }

@@ -41,6 +41,9 @@ final class Bank extends PlannedCluster<DurablePlan> {
     private static final long TTL_NANOS = 2 * DurablePlan.SECOND;
     private static final long RECOVERY_NANOS = 600 * DurablePlan.SECOND;
 
+    /** Each step fits into it, and a few accounts fill it. */
+    private static final long SMALL_QUOTA_BYTES = 1_500;
+
     final Judge judge = new Judge(this);
     private final SplittableRandom random = simulation().random("bank");
     private final Set<Long> sessions = new TreeSet<>();
@@ -123,7 +126,7 @@ final class Bank extends PlannedCluster<DurablePlan> {
         after(upTo(oneIn(3) ? DurablePlan.MILLI : 200 * DurablePlan.MILLI), this::order);
         String id = anyAccount();
         Order order = anyOrder();
-        if (order.kind() == Order.Kind.POISON || (order.kind() != Order.Kind.READ && oneIn(3))) {
+        if (order.isBad() || (order.kind() != Order.Kind.READ && oneIn(3))) {
             sending++;
             store(id, order);
             return;
@@ -144,7 +147,7 @@ final class Bank extends PlannedCluster<DurablePlan> {
         String name = "r" + random.nextInt(2);
         int choice = random.nextInt(plan().has(DurablePlan.Feature.REMINDERS) ? 12 : 7);
         if (plan().has(DurablePlan.Feature.POISON) && oneIn(40)) {
-            return new Order(Order.Kind.POISON, ++numbered, "", 0);
+            return new Order(oneIn(4) ? Order.Kind.FATAL : Order.Kind.POISON, ++numbered, "", 0);
         }
         return switch (choice) {
             case 0, 1, 2 -> new Order(Order.Kind.READ, ++numbered, "", 0);
@@ -178,7 +181,7 @@ final class Bank extends PlannedCluster<DurablePlan> {
     }
 
     Target target(String id) {
-        return new Target(KEYS.type(), plan().slots(), nowNanos() < quotaFullUntil ? 1 : 0, id);
+        return new Target(KEYS.type(), plan().slots(), nowNanos() < quotaFullUntil ? SMALL_QUOTA_BYTES : 0, id);
     }
 
     private int slotOf(String id) {
@@ -200,7 +203,10 @@ final class Bank extends PlannedCluster<DurablePlan> {
         note(holder.toString(), fault.kind().toString());
         long until = nowNanos() + fault.lengthNanos();
         switch (fault.kind()) {
-            case MOVE -> stop(holder, 0, fault.lengthNanos());
+            case MOVE -> {
+                holder.leave();
+                stop(holder, DurablePlan.SECOND / 10, fault.lengthNanos());
+            }
             case CRASH -> stop(holder, TTL_NANOS, fault.lengthNanos());
             case PAUSE, STORE_CUT -> silence(holder, fault, until);
             case LIVES_HALTED -> holder.haltsUntil = until;
@@ -209,6 +215,13 @@ final class Bank extends PlannedCluster<DurablePlan> {
             case QUOTA_FULL -> quotaFullUntil = Math.max(quotaFullUntil, until);
             case FAILING_HANDLERS -> failingUntil = until;
         }
+    }
+
+    /** An order ends the process of its node, which is soon started again. */
+    void end(Holder holder) {
+        note(holder.toString(), "is ended by an order");
+        count(Count.NODES_ENDED);
+        stop(holder, upTo(TTL_NANOS), 0);
     }
 
     private void silence(Holder holder, Fault<Trouble> fault, long until) {

@@ -58,6 +58,10 @@ final class Holder implements Courier.Effects {
         tick();
     }
 
+    void leave() {
+        courier.stop();
+    }
+
     void stop() {
         hasStopped = true;
         lives.values().forEach(Life::abandon);
@@ -226,6 +230,8 @@ final class Holder implements Courier.Effects {
             if (id.equals(Account.NOTES)) {
                 bank.judge.noted(order);
                 delivered.accept(Ending.HANDLED);
+            } else if (order.kind() == Order.Kind.FATAL) {
+                bank.end(this);
             } else {
                 lifeOf(id).arrive(order, settlement, (ending, answer) -> delivered.accept(ending));
             }

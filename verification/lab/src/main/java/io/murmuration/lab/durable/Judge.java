@@ -46,7 +46,7 @@ final class Judge {
     }
 
     void stored(Order order) {
-        if (order.kind() == Order.Kind.POISON) {
+        if (order.isBad()) {
             poison.add(order.number());
         } else {
             told.put(order.number(), true);

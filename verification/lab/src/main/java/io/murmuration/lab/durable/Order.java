@@ -24,12 +24,19 @@ record Order(Kind kind, long number, String other, long amount) {
         /** Sets a repeated reminder, which cancels itself after some ticks. */
         REPEAT,
         TICK,
-        POISON
+        POISON,
+        /** Ends the process that handles it. */
+        FATAL
     }
 
     static Order parse(String text) {
         String[] words = text.split(" ", -1);
         return new Order(Kind.valueOf(words[0]), Long.parseLong(words[1]), words[2], Long.parseLong(words[3]));
+    }
+
+    /** Returns whether it can only be set aside. */
+    boolean isBad() {
+        return kind == Kind.POISON || kind == Kind.FATAL;
     }
 
     Order as(Kind next, String of) {

@@ -43,6 +43,9 @@ class DurablePlantedBugTest {
             Bug.of("courier", "messages pass one that has to wait")
                     .at("durable.Courier", "visit.item == null || !visit.item.isReminder()", "visit.item == null")
                     .foundBy("ORDER"),
+            Bug.of("courier", "a message that ends its node is not counted")
+                    .at("durable.Courier", "} else if (isSuspect(visit, item)) {", "} else if (item.hasNoTryLeft()) {")
+                    .foundBy("PROGRESS"),
             Bug.of("courier", "a change during a visit is forgotten")
                     .at("durable.Courier", "visit.nextMillis = Math.min(visit.nextMillis, due);", "")
                     .foundBy("PROGRESS"));

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says when Akka would only stash a message: while a persistent actor recovers or writes, and while
@@ -23,6 +24,8 @@ import java.util.regex.Pattern;
 final class AkkaStash {
 
     private static final Field RESTARTING = field(RestartSupervisor.class, "restartingInProgress");
+    private static final List<Field> RESTARTS =
+            List.of(field(RestartSupervisor.class, "restartCount"), field(RestartSupervisor.class, "deadline"));
     private static final String HANDLING = "$HandlingCommands";
 
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
@@ -122,6 +125,26 @@ final class AkkaStash {
     static boolean isInBackoff(Behavior<?> behavior) {
         return behavior instanceof InterceptorImpl<?, ?> outer
                 && (waits(outer.interceptor()) || isInBackoff(outer.nestedBehavior()));
+    }
+
+    /**
+     * Returns something that changes whenever a supervisor within a behavior restarts it. Without a
+     * limit for restarts, Akka's count stays at 1, and its deadline is new each time.
+     */
+    static List<@Nullable Object> restartsOf(Behavior<?> behavior) {
+        List<@Nullable Object> marks = new ArrayList<>();
+        try {
+            for (Behavior<?> each = behavior;
+                    each instanceof InterceptorImpl<?, ?> outer;
+                    each = outer.nestedBehavior()) {
+                for (Field field : outer.interceptor() instanceof RestartSupervisor ? RESTARTS : List.<Field>of()) {
+                    marks.add(field.get(outer.interceptor()));
+                }
+            }
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+        return marks;
     }
 
     private static boolean waits(Object interceptor) {

@@ -45,6 +45,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     private static final Loss NOT_WRITTEN = Loss.unknown(
             Reason.MACHINE, "the write of its persistent actor has failed; the cause is in the log of its node");
 
+    private static final Loss RESTARTED =
+            Loss.unknown(Reason.MACHINE, "it has thrown, and its supervisor has restarted it; see the log of its node");
+
     /** The limits of the messages that follow each other without the mailbox. */
     private static final int TURN = 32;
 
@@ -311,6 +314,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
             } else if (!take(delivery)) {
                 return Behaviors.same();
             }
+            Behavior<Object> before = context.asScala().currentBehavior();
+            Object restarts = stored == null ? null : AkkaStash.restartsOf(before);
             next = apply(context, message, delivery.content().trace(), target);
             writes = AkkaStash.isWriting(next);
             if (writes) {
@@ -320,7 +325,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
                     && held == null
                     && count < TURN
                     && run.region.nowNanos() - begunNanos < TURN_NANOS;
-            delivery = handled(lossOf(next), goesOn);
+            boolean wasRestarted = restarts != null && !restarts.equals(AkkaStash.restartsOf(before));
+            delivery = handled(wasRestarted ? RESTARTED : lossOf(next), goesOn);
         }
         return next;
     }

@@ -54,10 +54,11 @@ public final class EntitySender<M> {
             checkName("the id of a message", messageId, EntityKeys.NAME_BYTES);
         }
         Objects.requireNonNull(message, "the message is null");
-        return store().send(id, Objects.requireNonNullElse(messageId, ""), message);
+        return storeFor(id).send(id, Objects.requireNonNullElse(messageId, ""), message);
     }
 
-    EntityStore store() {
+    EntityStore storeFor(String id) {
+        region.stores(slotOf(id));
         return region.store();
     }
 

@@ -116,7 +116,7 @@ final class EntityStore {
         List<EntityCommand.Send> sends = new ArrayList<>();
         for (EffectPart part : effect.parts()) {
             if (part instanceof EffectPart.Send<?> send) {
-                EntityStore theirs = send.sender().store();
+                EntityStore theirs = send.sender().storeFor(send.id());
                 sends.add(new EntityCommand.Send(
                         theirs.target(send.id()), "", theirs.payload(send.message(), send.trace())));
             } else if (!(part instanceof EffectPart.Reply)) {

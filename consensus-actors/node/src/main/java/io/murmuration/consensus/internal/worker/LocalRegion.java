@@ -28,6 +28,7 @@ import io.murmuration.membership.internal.jackson.ReadRefs;
 import io.murmuration.security.internal.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,9 @@ final class LocalRegion<M> {
 
     /** Why the nodes of some slots cannot be reached from this one. */
     private final Map<Integer, String> unreachable = new HashMap<>();
+
+    /** The slots that were last seen on a node of a release without stored messages. */
+    private final BitSet withoutCourier = new BitSet();
 
     /** The replies for asks of entities in the frame that is being received. */
     private final List<Item.Reply<EntityMessage>> replies = new ArrayList<>();
@@ -183,6 +187,17 @@ final class LocalRegion<M> {
             ended(slot, message, sendsNoMore ? Region.STOPPED : Loss.dropped(Reason.UNSUPPORTED, obstacle));
         } else {
             region.send(slot, id, message, node.nowNanos());
+        }
+    }
+
+    /** A message is about to be stored for a slot. */
+    synchronized void stores(int slot) {
+        if (withoutCourier.get(slot)) {
+            withoutCourier.clear(slot);
+            LOG.warn(
+                    "stored messages wait until their slot runs on a node of this release: entities={} slot={}",
+                    type.name(),
+                    slot);
         }
     }
 
@@ -413,6 +428,7 @@ final class LocalRegion<M> {
     // The placement calls these methods.
 
     synchronized void located(int slot, long token, String at, String obstacle) {
+        withoutCourier.set(slot, Places.isOld(at));
         if (obstacle.isEmpty()) {
             unreachable.remove(slot);
             region.located(slot, token, at, node.nowNanos());
@@ -441,6 +457,7 @@ final class LocalRegion<M> {
         int slot = run.slot;
         running.put(slot, run);
         runs.started(again);
+        withoutCourier.clear(slot);
         unreachable.remove(slot);
         region.startSlot(slot, run.leadership.epoch(), node.nowNanos());
     }

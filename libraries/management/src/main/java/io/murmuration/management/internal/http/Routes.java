@@ -141,6 +141,7 @@ final class Routes {
         store("GET", "/entities/states", LARGE, BY_STORE, StoredEntityRoutes::states);
         store("GET", "/entities/state", LARGE, BY_STORE, StoredEntityRoutes::state);
         store("DELETE", "/entities/state", SMALL, BY_STORE, StoredEntityRoutes::delete);
+        store("POST", "/entities/skip", SMALL, BY_STORE, StoredEntityRoutes::skip);
         store("GET", "/entities/dead", LARGE, BY_STORE, StoredEntityRoutes::dead);
         store("POST", "/entities/dead", SMALL, BY_STORE, StoredEntityRoutes::retryDead);
         store("DELETE", "/entities/dead", SMALL, BY_STORE, StoredEntityRoutes::deleteDead);

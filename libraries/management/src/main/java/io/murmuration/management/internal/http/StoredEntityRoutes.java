@@ -68,6 +68,12 @@ final class StoredEntityRoutes {
         return Answer.json(200, object().put("deleted", run(store, command) > 0));
     }
 
+    static Answer skip(ClusterStore store, Parameters query) throws InterruptedException {
+        EntityCommand command = new EntityCommand.Skip(keysOf(query).type(), idOf(query));
+        query.refuseOthers();
+        return Answer.json(200, object().put("skipped", run(store, command) > 0));
+    }
+
     /** Lists the oldest messages that were set aside. */
     static Listing dead(ClusterStore store, Parameters query) throws InterruptedException {
         EntityKeys keys = keysOf(query);

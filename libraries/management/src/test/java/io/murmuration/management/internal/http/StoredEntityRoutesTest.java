@@ -79,6 +79,13 @@ class StoredEntityRoutesTest {
     }
 
     @Test
+    void nothingIsSkippedIfNoMessageWaits() throws Exception {
+        add("skipped", "ann", "pen");
+
+        assertThat(ask("POST", "skip?name=skipped&id=ann").toString()).isEqualTo("{\"skipped\":false}");
+    }
+
+    @Test
     void badParametersAreRefused() throws IOException {
         assertThat(NODE.ask(400, "GET", "/entities/states", "").toString()).contains("name");
         assertThat(NODE.ask(400, "DELETE", "/entities/state?name=a&id=" + "x".repeat(513), "")
