@@ -378,6 +378,8 @@ public final class Membership implements Extension {
 
     private CompletionStage<MembershipView> joined(
             Function<ActorRef<MembershipCommand.JoinReply>, MembershipCommand> command) {
+        // A slow start may take longer than the reminder waits.
+        node.published().joinIsPlanned();
         return AskPattern.ask(node.manager(), command, JOIN_TIMEOUT, system.scheduler())
                 .thenApply(reply -> {
                     if (reply instanceof MembershipCommand.Joined joined) {

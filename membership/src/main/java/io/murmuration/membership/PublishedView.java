@@ -108,7 +108,7 @@ final class PublishedView {
         onUse.accept(user);
     }
 
-    /** Notes that the toolkit itself is going to join. */
+    /** Notes that a join has begun, or that the toolkit itself is going to join. */
     void joinIsPlanned() {
         isJoinPlanned = true;
     }

@@ -1,9 +1,11 @@
 import {LoginNeeded, NoAnswer, events, get, login, logout, user} from './api.js';
 import {element} from './dom.js';
+import {Overview} from './overview.js';
 import {Entities, Numbers, Shared, Topics} from './state.js';
 import {Config, Elections, Keys, Locks, Members, Replicas, Services, Work} from './views.js';
 
 const VIEWS = {
+  overview: ['Overview', Overview],
   members: ['Members', Members],
   replicas: ['Replicas', Replicas],
   locks: ['Locks', Locks],
@@ -11,8 +13,8 @@ const VIEWS = {
   entities: ['Entities', Entities],
   jobs: ['Jobs and queues', Work],
   topics: ['Topics', Topics],
-  shared: ['Caches and shared state', Shared],
-  numbers: ['Counters and limits', Numbers],
+  shared: ['Shared state', Shared],
+  numbers: ['Counters', Numbers],
   services: ['Services', Services],
   config: ['Configuration', Config],
   keys: ['Keys', Keys],
@@ -29,18 +31,55 @@ let stream = null;
 let following = false;
 let refreshing = false;
 let stale = false;
+let parts = {};
+let showsAll = false;
 
 function show() {
   const [name, query] = location.hash.slice(1).split(/\?(.*)/s);
-  const chosen = Object.hasOwn(VIEWS, name) ? name : 'members';
+  const chosen = Object.hasOwn(VIEWS, name) ? name : 'overview';
   for (const link of document.querySelectorAll('nav a')) {
     link.toggleAttribute('aria-current', link.hash === `#${chosen}`);
   }
+  markTabs();
   const [title, View] = VIEWS[chosen];
   document.title = `${title} – Murmuration`;
   view = new View(new URLSearchParams(query ?? ''), refresh);
   at('view').replaceChildren(view.element);
   refresh();
+}
+
+/** Shows counts and warnings in the tabs, and puts those of unused parts away. */
+function markTabs() {
+  for (const link of document.querySelectorAll('nav a')) {
+    const {count, used = true, warns} = parts[link.hash.slice(1)] ?? {};
+    link.hidden = !used && !warns && !showsAll && !link.hasAttribute('aria-current');
+    link.classList.toggle('warn', Boolean(warns));
+    if (count) {
+      link.dataset.count = count.toLocaleString('en', {notation: 'compact'});
+    } else {
+      delete link.dataset.count;
+    }
+  }
+  document.querySelector('nav button').hidden = !document.querySelector('nav a[hidden]');
+}
+
+/** A command stands in backticks, or after a colon or "and". A word in quotes may have any sign. */
+const COMMAND = /`([^`]+)`|(?<=: |, and )(murmuration(?: (?:'[^']*'|\\'|[^\s,.']|\.(?=\S))+)+)/g;
+
+/** Returns a line of advice, with its commands set apart. */
+function advise(text) {
+  return element('li', {}, ...text.split(COMMAND).flatMap((part, i) => {
+    if (part === undefined || i % 3 === 0) {
+      return part ?? [];
+    }
+    const code = element('code', {}, part);
+    return [code, element('button', {type: 'button', 'aria-label': `Copy ${part}`, onclick: (event) => {
+      // Only a page of HTTPS or of this machine has the clipboard.
+      getSelection().selectAllChildren(code);
+      navigator.clipboard?.writeText(part).catch(() => {}) ?? document.execCommand('copy');
+      event.target.textContent = 'Copied';
+    }}, 'Copy')];
+  }));
 }
 
 function say(verdict) {
@@ -49,7 +88,10 @@ function say(verdict) {
     at('headline').textContent = verdict.text;
     at('spoken').textContent = verdict.text;
   }
-  at('advice').replaceChildren(...verdict.advice.map((each) => element('li', {}, each)));
+  if (at('advice').dataset.text !== verdict.advice.join()) {
+    at('advice').dataset.text = verdict.advice.join();
+    at('advice').replaceChildren(...verdict.advice.map(advise));
+  }
 }
 
 function sayNoAnswer() {
@@ -57,9 +99,9 @@ function sayNoAnswer() {
     advice: ['See whether its process runs. The page connects again by itself.']});
 }
 
-function complain(shown, why) {
+function complain(shown, why, level = 'bad') {
   shown.problem?.remove();
-  shown.problem = element('p', {class: 'bad'}, why);
+  shown.problem = element('p', {class: level}, why);
   shown.element.prepend(shown.problem);
 }
 
@@ -83,10 +125,12 @@ async function refresh() {
     stale = false;
     const shown = view;
     const late = setTimeout(
-        () => shown.filled || complain(shown, 'No answer yet. Without a leader, this is unknown.'), USUAL_ANSWER);
+        () => shown.filled || complain(shown, 'The node has not answered yet.', 'quiet'), USUAL_ANSWER);
     try {
       const verdict = await get('/console/now');
-      at('node').textContent = verdict.node;
+      at('node').textContent = verdict.cluster ? `${verdict.cluster}, at ${verdict.node}` : verdict.node;
+      parts = verdict.parts;
+      markTabs();
       say(verdict);
       at('mode').textContent = verdict.writes ? 'Can change the cluster.' : 'Read-only.';
       await shown.refresh(verdict);
@@ -164,12 +208,17 @@ function askLogin(why) {
     }
   }}, element('label', {}, 'User', name), element('label', {}, 'Password', password),
   element('button', {}, 'Log in'), problem);
-  at('view').replaceChildren(form, element('p', {class: 'quiet'}, why));
+  at('view').replaceChildren(form, element('p', {class: 'quiet'}, why), element('p', {class: 'quiet'},
+      'Who has the keys of this cluster gives you a password: ', element('code', {}, 'murmuration user password NAME')));
   name.focus();
 }
 
 document.querySelector('nav').append(
-    ...Object.entries(VIEWS).map(([name, [title]]) => element('a', {href: `#${name}`}, title)));
+    ...Object.entries(VIEWS).map(([name, [title]]) => element('a', {href: `#${name}`}, title)),
+    element('button', {type: 'button', class: 'plain', title: 'Show the parts that are not in use', onclick: () => {
+      showsAll = true;
+      markTabs();
+    }}, 'More…'));
 addEventListener('hashchange', show);
 document.addEventListener('visibilitychange', () => {
   if (document.hidden) {

@@ -85,14 +85,14 @@ export class Entities {
     this.places.element.hidden = !id;
     this.places.show(id ? `The id ${id}` : '', (id ? types : []).map(({name, place}) =>
       ({key: name, values: [name, place.slot, place.node || 'runs nowhere']})));
-    this.here.show(`${self} has described ${count(here.length, 'type')}`, here.map((type) => {
+    this.here.show(`${self} uses ${count(here.length, 'type')}`, here.map((type) => {
       const [level, word] = type.refusal ? ['bad', `refused: ${type.refusal}`]
         : type.late_ms >= 10000 ? ['bad', `stored messages are ${Math.floor(type.late_ms / 1000)} s late`]
-        : ['ok', 'accepted'];
+        : ['ok', 'works'];
       const values = [type.name, type.slots, type.active, type.started, type.waiting, type.dropped, type.unknown, word];
       return {key: type.name, values, cells: () => values.with(7, state(level, word))};
     }));
-    this.workers.show(`${self} has described ${count(workers.length, 'worker')}`, workers.map((worker) => {
+    this.workers.show(`${self} uses ${count(workers.length, 'worker')}`, workers.map((worker) => {
       const [level, word] = worker.refusal ? ['bad', `refused: ${worker.refusal}`]
         : worker.unplaced ? ['bad', `${count(worker.unplaced, 'slot')} out of reach`] : ['ok', 'in reach'];
       const values = [worker.name, worker.slots, worker.waiting, worker.dropped, worker.unknown, word];

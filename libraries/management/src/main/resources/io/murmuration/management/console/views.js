@@ -1,5 +1,6 @@
 import {change, get} from './api.js';
 import {Search, Table, button, bytes, count, duration, element, link, state, time} from './dom.js';
+import {isGone} from './overview.js';
 
 /** Each view has an element, and shows what it asks this node for. */
 
@@ -8,55 +9,62 @@ const PAGE = 200;
 
 const STATES = {alive: 'ok', suspect: 'warn', dead: 'bad', left: 'quiet'};
 
+/** More observers are only counted. */
+const MOST_OBSERVERS = 2;
+
 export class Members {
 
   constructor(parameters, reload) {
     this.reload = reload;
-    this.table = new Table('', 'Member', 'State', 'Phi', 'Observed by', 'Address', 'Tags', '');
+    this.table = new Table('', 'Member', 'State', 'Role', 'Phi', 'Observed by', 'Address', 'Tags', '');
     this.search = new Search('Names, addresses or tags that contain', this.table);
+    this.gone = new Table('', 'Member', 'State', 'Tags');
+    this.summary = element('summary');
+    this.fold = element('details', {hidden: true}, this.summary, this.gone.element);
     this.sights = new Sights();
-    this.log = new Table('', 'Time', 'Event', 'Evidence');
     this.element = element('div', {},
-        element('h2', {}, 'Members'), this.search.element, this.table.element,
+        element('h2', {}, 'Members'), this.search.element, this.table.element, this.fold,
         element('p', {class: 'quiet'}, 'Phi grows with the silence of a member, and falls with its next packet. '
             + 'A member is declared dead after seconds of silence at several observers, or when its port refuses them.'),
-        this.sights.element,
-        element('h2', {}, 'What has happened'), this.log.element);
+        this.sights.element);
   }
 
-  async refresh({writes, views, events}) {
+  async refresh(status) {
     const view = await get('/members');
-    const alive = view.members.filter((member) => member.state === 'alive').length;
+    const present = view.members.filter((member) => !isGone(member, status));
+    const gone = view.members.filter((member) => isGone(member, status));
+    const alive = present.filter((member) => member.state === 'alive').length;
     this.search.show(view.isolated ? `${view.self} hears from nobody: this is what it knew last`
-        : `${alive} of ${view.members.length} ${alive === 1 ? 'is' : 'are'} alive, as ${view.self} sees them`,
-        view.members.map((member) => ({
-          key: `${member.name} ${member.uid}`,
-          words: [member.name, member.state, member.address, ...Object.entries(member.tags).map((tag) => tag.join('='))],
-          values: [member.state, member.phi === null ? null : Math.round(member.phi * 10), member.observers,
-            member.address, member.tags, writes],
-          cells: () => [member.name, state(STATES[member.state], member.state), phi(member, view.self),
-            member.observers.join(', '), member.address,
-            Object.entries(member.tags).map(([name, value]) => `${name}=${value}`).join(', '),
-            writes && member.state === 'dead' ? button('Remove', `Remove ${member.name} from the cluster?`,
-                () => change('DELETE', '/members', {name: member.name}), this.reload) : ''],
-        })));
-    this.sights.show(views);
-    if (events !== this.seen) {
-      this.seen = events;
-      const history = await get('/console/history');
-      this.log.show(history.events.length ? `Since ${view.self} has started, the latest first` : 'Nothing yet',
-          history.events.map((event) => ({key: event.number, values: [time(event.at_ms),
-            event.name ? `${event.name}: ${event.type}` : event.type, reason(event.evidence)]})));
-    }
+        : `${alive} of ${present.length} ${alive === 1 ? 'is' : 'are'} alive, as ${view.self} sees them`,
+        present.map((member) => this.row(member, status)));
+    this.fold.hidden = gone.length === 0;
+    this.summary.textContent = `${count(gone.length, 'member')} ${gone.length === 1 ? 'has' : 'have'} gone for good`;
+    this.gone.show('They are not expected back', gone.map((member) =>
+      ({key: member.name, values: [member.name, member.state, tagsOf(member).join(', ')]})));
+    this.sights.show(status.views, new Set(gone.map((member) => member.name)));
+  }
+
+  row(member, {writes, node, store: {leader, voters = []} = {}}) {
+    const {name, address, observers} = member;
+    const role = name === leader ? 'leader' : voters.includes(name) ? 'voter' : '';
+    return {
+      key: `${name} ${member.uid}`,
+      words: [name, member.state, role, address, ...tagsOf(member)],
+      values: [member.state, role, member.phi === null ? null : Math.round(member.phi * 10), observers, address,
+        member.tags, writes],
+      cells: () => [name,
+        state(STATES[member.state], member.state), role, phi(member, node),
+        observers.length > MOST_OBSERVERS ? element('span', {title: observers.join(', ')}, count(observers.length, 'member'))
+          : observers.join(', '),
+        name === address ? '' : address, tagsOf(member).join(', '),
+        writes && member.state === 'dead' ? button('Remove', `Remove ${name} from the cluster?`,
+            () => change('DELETE', '/members', {name}), this.reload) : ''],
+    };
   }
 }
 
-function reason(evidence) {
-  if (evidence?.refused) {
-    return `its port has refused ${evidence.observers.join(', ')}`;
-  }
-  return evidence ? `silent for ${(evidence.silence_ms / 1000).toFixed(1)} s, phi ${evidence.phi.toFixed(1)}, observed by ${
-    evidence.observers.join(', ')}` : '';
+function tagsOf(member) {
+  return Object.entries(member.tags).map((tag) => tag.join('='));
 }
 
 const MOST_SEEN = 12;
@@ -68,20 +76,21 @@ class Sights {
     this.element = element('div');
   }
 
-  show(views) {
-    const signature = JSON.stringify(views);
+  show(views, gone) {
+    const signature = JSON.stringify([views, ...gone]);
     if (this.signature === signature) {
       return;
     }
     this.signature = signature;
-    const names = [...new Set(views.flatMap((view) => Object.keys(view.members)))].sort();
+    const names = [...new Set(views.flatMap((view) => Object.keys(view.members)))]
+        .filter((name) => !gone.has(name)).sort();
     const sight = (view, name) =>
       view.members[name] ?? (view.members_known > Object.keys(view.members).length ? 'alive' : 'unknown');
     const differs = (name) => new Set(views.map((view) => sight(view, name))).size > 1;
     const isAlive = (name) => views.every((view) => sight(view, name) === 'alive');
     const shown = [...names.filter(differs), ...names.filter((name) => !differs(name) && !isAlive(name)),
       ...names.filter((name) => !differs(name) && isAlive(name))].slice(0, MOST_SEEN).sort();
-    const rows = [...views].sort((one, other) => (one.node < other.node ? -1 : 1));
+    const rows = [...views].sort((one, other) => (one.node < other.node ? -1 : 1)).slice(0, MOST_SEEN);
     const different = names.filter(differs);
     const table = new Table('', 'As seen by', ...shown);
     const rest = names.length > shown.length ? `; ${shown.length} of ${names.length} are shown` : '';

@@ -1,5 +1,8 @@
 package io.murmuration.agent.cli;
 
+import picocli.CommandLine.Model.UsageMessageSpec;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import io.murmuration.chat.ChatCommand;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.security.text.ShownText;
@@ -38,47 +41,67 @@ import picocli.CommandLine.Spec;
         })
 public final class Murmuration implements Runnable {
 
-    private static final List<Class<?>> COMMANDS = List.of(
-            NodeCommand.class,
-            KeysCommand.class,
-            UserCommand.class,
-            RoleCommand.class,
-            MembersCommand.class,
-            EventCommand.class,
-            QueryCommand.class,
-            NodeLists.Caches.class,
-            NodeLists.Shared.class,
-            RttCommand.class,
-            LogCommand.class,
-            ReplayCommand.class,
-            ElectCommand.class,
-            SingletonCommand.class,
-            EntitiesCommand.class,
-            EntityCommand.class,
-            KvCommand.class,
-            LeaseCommand.class,
-            ConfigCommand.class,
-            LockCommand.class,
-            QueueCommand.class,
-            TopicCommand.class,
-            BarrierCommand.class,
-            LatchCommand.class,
-            NumberCommands.Counter.class,
-            NumberCommands.Value.class,
-            NumberCommands.Id.class,
-            LimitCommand.class,
-            NodeLists.Limits.class,
-            JobCommand.class,
-            ServiceCommand.class,
-            SitesCommand.class,
-            RaftCommand.class,
-            BackupCommand.class,
-            ZooKeeperCommand.class,
-            DemoCommand.class,
-            CompletionCommand.class,
-            WarmUpCommand.class,
-            CommandLine.HelpCommand.class,
-            ChatCommand.class);
+    /** Commands that serve one task, under their heading in the help. */
+    private record Task(String heading, List<Class<?>> commands) {
+
+        Task(String heading, Class<?>... commands) {
+            this(heading, List.of(commands));
+        }
+    }
+
+    private static final List<Task> TASKS = List.of(
+            new Task(
+                    "Every day",
+                    StatusCommand.class,
+                    MembersCommand.class,
+                    KvCommand.class,
+                    ConfigCommand.class,
+                    ServiceCommand.class,
+                    NodeCommand.class),
+            new Task(
+                    "Run work in one place",
+                    LockCommand.class,
+                    ElectCommand.class,
+                    SingletonCommand.class,
+                    EntitiesCommand.class,
+                    EntityCommand.class,
+                    JobCommand.class,
+                    QueueCommand.class,
+                    LeaseCommand.class,
+                    BarrierCommand.class,
+                    LatchCommand.class),
+            new Task(
+                    "Share messages and numbers",
+                    EventCommand.class,
+                    QueryCommand.class,
+                    TopicCommand.class,
+                    NodeLists.Caches.class,
+                    NodeLists.Shared.class,
+                    NumberCommands.Counter.class,
+                    NumberCommands.Value.class,
+                    NumberCommands.Id.class,
+                    LimitCommand.class,
+                    NodeLists.Limits.class),
+            new Task(
+                    "Operate the cluster",
+                    RaftCommand.class,
+                    BackupCommand.class,
+                    KeysCommand.class,
+                    UserCommand.class,
+                    RoleCommand.class,
+                    SitesCommand.class,
+                    ZooKeeperCommand.class),
+            new Task("Find a cause", RttCommand.class, LogCommand.class, ReplayCommand.class),
+            new Task(
+                    "Try it, and get help",
+                    DemoCommand.class,
+                    ChatCommand.class,
+                    CompletionCommand.class,
+                    WarmUpCommand.class,
+                    CommandLine.HelpCommand.class));
+
+    /** An unknown command is answered with the known ones, if they are so few. */
+    private static final int MOST_LISTED = 16;
 
     /** The commands that need all others with their options. */
     private static final Set<String> FOR_ALL = Set.of("help", "completion", "warm-up");
@@ -119,13 +142,32 @@ public final class Murmuration implements Runnable {
     private static CommandLine commandLine(Predicate<String> used, Class<?>... further) {
         Murmuration top = new Murmuration();
         CommandLine line = new CommandLine(top);
-        add(line, Stream.concat(COMMANDS.stream(), Arrays.stream(further)), used);
+        List<Task> tasks = new ArrayList<>(TASKS);
+        tasks.add(new Task("Test Murmuration itself", further));
+        add(line, tasks.stream().flatMap(task -> task.commands().stream()), used);
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> byTask(help, tasks));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(Murmuration::refuse);
         line.setExecutionExceptionHandler(top::fail);
         line.setOut(new PrintWriter(System.out, false, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         return line;
+    }
+
+    private static String byTask(CommandLine.Help help, List<Task> tasks) {
+        StringBuilder text = new StringBuilder();
+        for (Task task : tasks) {
+            Map<String, CommandLine.Help> commands = new LinkedHashMap<>();
+            task.commands().stream()
+                    .map(command -> command.getAnnotation(Command.class).name())
+                    .filter(help.subcommands()::containsKey)
+                    .forEach(name -> commands.put(name, help.subcommands().get(name)));
+            if (!commands.isEmpty()) {
+                text.append(help.createHeading("%n" + task.heading() + ":%n")).append(help.commandList(commands));
+            }
+        }
+        return text.toString();
     }
 
     private static void add(CommandLine line, Stream<Class<?>> commands, Predicate<String> used) {
@@ -189,8 +231,8 @@ public final class Murmuration implements Runnable {
         Optional<String> meant = command.getCommandSpec().findOption("--" + typed) == null
                 ? SettingsReader.similar(typed, known)
                 : Optional.of("--" + typed);
-        return Optional.of("`" + command.getCommandSpec().qualifiedName() + "` has no command '" + typed + "'; it has "
-                + String.join(", ", known)
+        return Optional.of("`" + command.getCommandSpec().qualifiedName() + "` has no command '" + typed + "'"
+                + (known.size() > MOST_LISTED ? "" : "; it has " + String.join(", ", known))
                 + meant.map(name -> ": did you mean " + name + "?").orElse(""));
     }
 

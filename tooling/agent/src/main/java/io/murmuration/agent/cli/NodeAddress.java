@@ -1,5 +1,10 @@
 package io.murmuration.agent.cli;
 
+import java.util.function.Function;
+import java.util.Set;
+import java.util.HashSet;
+import java.time.Duration;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.management.internal.node.RunFile;
@@ -35,6 +40,9 @@ final class NodeAddress {
     static final String OF_APPLICATIONS = "A node in an application answers commands only with the module "
             + "murmuration-management and murmuration.management.enabled = on";
 
+    /** A node that takes longer to list its members is passed over. */
+    private static final Duration LOOK = Duration.ofSeconds(5);
+
     @ArgGroup(multiplicity = "0..*")
     private List<Choice> choices = new ArrayList<>();
 
@@ -61,7 +69,8 @@ final class NodeAddress {
                 names = "--node",
                 paramLabel = "NAME",
                 description =
-                        "Use the node of this name on this machine (default: $MURMURATION_NODE, a name or a URL).")
+                        "Use the node of this name on this machine (default: $MURMURATION_NODE, a name or a URL; "
+                                + "else any, if all belong to one cluster).")
         private @Nullable String name;
 
         @Option(
@@ -147,7 +156,29 @@ final class NodeAddress {
             return at(parse(usual, hasKeys));
         }
         @Nullable String name = choice != null ? choice.name : usual.isEmpty() ? null : usual;
-        return find(directories(environment), name);
+        List<RunFile> running = name == null ? running(directories(environment), null) : List.of();
+        return running.size() > 1
+                ? ofOneCluster(running, run -> client(run, environment).within(LOOK).get("/members"))
+                        .orElseGet(() -> find(directories(environment), null))
+                : find(directories(environment), name);
+    }
+
+    /** Returns the first node that answers, if it has all the others as members. */
+    static Optional<RunFile> ofOneCluster(List<RunFile> running, Function<RunFile, JsonNode> members) {
+        for (RunFile run : running) {
+            try {
+                Set<List<String>> known = new HashSet<>();
+                members.apply(run)
+                        .path("members")
+                        .forEach(each -> known.add(
+                                List.of(each.path("name").asText(), each.path("address").asText())));
+                return Optional.of(run)
+                        .filter(any -> running.stream().allMatch(each -> known.contains(List.of(each.name(), each.gossip()))));
+            } catch (CommandFailure silent) {
+                // The next one may answer.
+            }
+        }
+        return Optional.empty();
     }
 
     private List<RunDirectory> directories(Map<String, String> environment) {
@@ -226,7 +257,8 @@ final class NodeAddress {
             if (running.size() > 1) {
                 throw new CommandFailure(
                         ExitCode.USAGE,
-                        running.size() + " nodes are running on this machine: choose one with --node (" + names + ")");
+                        running.size() + " nodes are running on this machine, and are not known to be one cluster:"
+                                + " choose one with --node (" + names + ")");
             }
             return running.get(0);
         }

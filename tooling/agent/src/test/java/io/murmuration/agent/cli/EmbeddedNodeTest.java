@@ -113,6 +113,14 @@ class EmbeddedNodeTest {
         assertThat(output("shop", "kv", "get", "ready")).isEqualTo("yes");
     }
 
+    @Test
+    void theStatusSaysThatAllIsWell() {
+        Awaitility.await("all is well").atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            assertThat(output("shop", "status")).startsWith("All is well").contains("leader:  shop", "% full");
+            assertThat(output("shop", "status", "--json")).startsWith("{\"state\":\"ok\"");
+        });
+    }
+
     private static NodeProcess client(String name) throws IOException {
         String seed = Membership.get(service)
                 .view()

@@ -1,5 +1,9 @@
 package io.murmuration.agent.cli;
 
+import java.util.function.Function;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -39,6 +43,23 @@ class NodeAddressTest {
     void oneOfSeveralIsChosenByName() {
         assertThat(NodeAddress.choose(List.of(ALPHA, BETA), "beta", "run")).isEqualTo(BETA);
         fails(ExitCode.USAGE, "--node (alpha, beta)", List.of(ALPHA, BETA), null);
+    }
+
+    @Test
+    void anyNodeThatAnswersServesIfAllAreOneCluster() {
+        ObjectNode view = JsonNodeFactory.instance.objectNode();
+        view.withArray("members").addObject().put("name", "beta");
+        Function<RunFile, JsonNode> members = run -> {
+            if (run.equals(ALPHA)) {
+                throw new CommandFailure(ExitCode.UNREACHABLE, "as the test wants");
+            }
+            return view;
+        };
+        assertThat(NodeAddress.ofOneCluster(List.of(ALPHA, BETA), members)).isEmpty();
+
+        view.withArray("members").addObject().put("name", "alpha");
+
+        assertThat(NodeAddress.ofOneCluster(List.of(ALPHA, BETA), members)).contains(BETA);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.murmuration.lab.compatibility;
 
+import java.time.Instant;
 import io.murmuration.config.ConfigService;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.CoordinationException;
@@ -201,7 +202,7 @@ final class TroubledNode implements ManagedNode {
         @Override
         public Optional<ArbiterWatch.Status> arbiter() {
             return Optional.of(
-                    new ArbiterWatch.Status("/mnt/backups", 2, 30_000, "it is away", "a backup", false, true));
+                    new ArbiterWatch.Status("/mnt/backups", 2, 30_000, "it is away", "a backup", false, true, Instant.EPOCH));
         }
 
         @Override

@@ -175,7 +175,8 @@ final class ArbiterClient implements ArbiterCalls {
                 known.problem(),
                 known.loss(),
                 known.votersForCommands() > 0,
-                known.hasWorked()));
+                known.hasWorked(),
+                backups.timeOf(record == null ? null : record.backup())));
     }
 
     @Override

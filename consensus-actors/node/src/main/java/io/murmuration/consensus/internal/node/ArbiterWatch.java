@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.node;
 
+import java.time.Instant;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
@@ -18,6 +19,7 @@ public final class ArbiterWatch implements Extension {
      * @param loss where the cluster comes from, if it may lack acknowledged writes; else empty
      * @param isForming whether the cluster waits for its first voters, and takes no writes
      * @param hasWorked whether this process has found its record, and could write
+     * @param backup when the backup was taken that the record names; the epoch if there is none
      */
     public record Status(
             String place,
@@ -26,7 +28,8 @@ public final class ArbiterWatch implements Extension {
             String problem,
             String loss,
             boolean isForming,
-            boolean hasWorked) {}
+            boolean hasWorked,
+            Instant backup) {}
 
     private static final ExtensionId<ArbiterWatch> ID = new ExtensionId<>() {
         @Override

@@ -97,6 +97,10 @@ public class ClusterStore {
         return coordination;
     }
 
+    Membership membership() {
+        return membership;
+    }
+
     /** Returns the users and roles. */
     public UserAdmin users() {
         return coordination().users().within(DEADLINE);

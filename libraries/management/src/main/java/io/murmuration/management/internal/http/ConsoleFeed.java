@@ -1,5 +1,8 @@
 package io.murmuration.management.internal.http;
 
+import java.util.concurrent.ExecutionException;
+import io.murmuration.membership.member.MembershipView;
+import io.murmuration.consensus.CoordinationStats;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What all open consoles of a node share: the {@link Headline}, and a look each second at whether
- * the store has changed. Costs nothing while no console is open.
+ * the store has changed. It looks only while a console is open.
  */
 final class ConsoleFeed {
 
@@ -27,7 +30,8 @@ final class ConsoleFeed {
     private final ManagedNode node;
     private final RaftRoutes raft;
     private final CopyOnWriteArrayList<EventStream> streams = new CopyOnWriteArrayList<>();
-    private final MemberHistory history = new MemberHistory(System::currentTimeMillis);
+    private final Timeline history = new Timeline(System::currentTimeMillis);
+    private final Trends trends = new Trends();
     private final StuckSubscribers stalls = new StuckSubscribers();
     private final StuckWork troubles = new StuckWork(stalls);
     private final boolean writes;
@@ -36,20 +40,26 @@ final class ConsoleFeed {
     private long madeNanos;
     private volatile String seen = "";
 
-    /** @param writes whether the console has buttons that change something */
-    ConsoleFeed(ManagedNode node, boolean writes) {
+    ConsoleFeed(ManagedNode node, ConsoleMode mode) {
         this.node = node;
-        this.writes = writes;
+        this.writes = mode == ConsoleMode.WRITE;
         this.raft = new RaftRoutes(node, VIEW_MILLIS);
         // Until the node ends.
         node.listen(history);
+        if (mode != ConsoleMode.OFF) {
+            node.record(history, trends);
+        }
     }
 
     StuckSubscribers stalls() {
         return stalls;
     }
 
-    /** Returns the last changes of members. */
+    ObjectNode trends() {
+        return trends.toJson();
+    }
+
+    /** Returns the last changes. */
     ObjectNode history() {
         return history.toJson();
     }
@@ -60,9 +70,16 @@ final class ConsoleFeed {
         if (known == null || System.nanoTime() - madeNanos > FRESH_NANOS) {
             ClusterStore store = node.store().orElse(null);
             ObjectNode group = store == null ? null : raft.status(store);
-            Headline cluster = Headline.of(node.view(), group);
+            MembershipView view = node.view();
+            Headline cluster = Headline.of(view, group);
             known = (store == null || cluster.isBad() ? cluster : cluster.with(troubles(store))).toJson();
-            known.put("node", node.view().self()).put("writes", writes).put("events", history.count());
+            known.put("node", view.self()).put("cluster", node.clusterName());
+            known.put("writes", writes).put("events", history.count());
+            Headline.goneForGood(view).forEach(known.putArray("gone")::add);
+            if (group != null) {
+                known.set("store", figures(group));
+            }
+            known.set("parts", parts(view, group, cluster));
             ArrayNode views = known.putArray("views");
             if (group != null) {
                 for (JsonNode replica : group.path("replicas")) {
@@ -75,6 +92,46 @@ final class ConsoleFeed {
             madeNanos = System.nanoTime();
         }
         return known;
+    }
+
+    private ObjectNode figures(ObjectNode group) throws InterruptedException {
+        ObjectNode json = group.objectNode().put("leader", group.path("leader").asText());
+        ArrayNode voters = json.putArray("voters");
+        for (JsonNode replica : group.path("replicas")) {
+            if (!replica.path("role").asText().equals("learner")) {
+                voters.add(replica.path("node"));
+            }
+        }
+        long backupMillis = group.path("arbiter").path("backup_ms").asLong();
+        if (group.has("arbiter")) {
+            json.set("arbiter", group.path("arbiter"));
+        }
+        try {
+            CoordinationStats stats = node.consensusStats().toCompletableFuture().get();
+            stats.replicas().stream()
+                    .map(CoordinationStats.Replica::usage)
+                    .filter(usage -> usage.quotaBytes() > 0 && usage.limitBytes() > 0)
+                    .forEach(usage -> json.put("used_bytes", usage.takenBytes()).put("limit_bytes", usage.limitBytes()));
+            backupMillis = Math.max(backupMillis, stats.backups().newest().toEpochMilli());
+            json.put("backs_up", !node.store().orElseThrow().coordination().settings().backupInterval().isZero());
+        } catch (ExecutionException late) {
+            // The headline says what is wrong.
+        }
+        return backupMillis == 0
+                ? json
+                : json.put("backup_age_ms", Math.max(0, System.currentTimeMillis() - backupMillis));
+    }
+
+    /** Returns what the tabs show. */
+    private ObjectNode parts(MembershipView view, @Nullable ObjectNode group, Headline cluster) {
+        ObjectNode parts = troubles.parts();
+        parts.putObject("members").put("count", view.live().size()).put("warns", Headline.missesMembers(view));
+        if (group != null) {
+            JsonNode replicas = group.path("replicas");
+            boolean isSilent = replicas.findValues("answers").stream().anyMatch(each -> !each.asBoolean());
+            parts.putObject("replicas").put("count", replicas.size()).put("warns", isSilent || cluster.isBad());
+        }
+        return parts;
     }
 
     private List<StuckWork.Trouble> troubles(ClusterStore store) throws InterruptedException {

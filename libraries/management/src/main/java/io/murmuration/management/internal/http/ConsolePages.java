@@ -1,5 +1,7 @@
 package io.murmuration.management.internal.http;
 
+import java.util.Objects;
+import java.util.List;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -17,27 +19,28 @@ final class ConsolePages {
     private static final String FOLDER = "/io/murmuration/management/console/";
     private static final String HTML = "text/html; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
+    private static final String STYLE = "text/css; charset=utf-8";
 
-    /** The content types of the files, by the paths at which they are served. */
-    private static final Map<String, String> TYPES = new TreeMap<>(Map.of(
-            "/console",
-            HTML,
-            "/console/api.js",
-            SCRIPT,
-            "/console/console.css",
-            "text/css; charset=utf-8",
-            "/console/console.js",
-            SCRIPT,
-            "/console/dom.js",
-            SCRIPT,
-            "/console/icon.svg",
-            "image/svg+xml",
-            "/console/state.js",
-            SCRIPT,
-            "/console/views.js",
-            SCRIPT));
+    /** The folder of the library for charts, in its webjar. The version is also in the pom. */
+    private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
 
-    static final Set<String> PATHS = TYPES.keySet();
+    private record Source(String resource, String type) {}
+
+    /** The files, by the paths at which they are served. */
+    private static final Map<String, Source> SOURCES = new TreeMap<>(Map.of(
+            "/console", new Source(FOLDER + "index.html", HTML),
+            "/console/console.css", new Source(FOLDER + "console.css", STYLE),
+            "/console/icon.svg", new Source(FOLDER + "icon.svg", "image/svg+xml"),
+            "/console/uplot.css", new Source(CHARTS + "uPlot.min.css", STYLE),
+            "/console/uplot.js", new Source(CHARTS + "uPlot.esm.js", SCRIPT)));
+
+    static {
+        for (String name : List.of("api.js", "console.js", "dom.js", "overview.js", "state.js", "views.js")) {
+            SOURCES.put("/console/" + name, new Source(FOLDER + name, SCRIPT));
+        }
+    }
+
+    static final Set<String> PATHS = SOURCES.keySet();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Page(byte[] content, String tag) {}
@@ -60,7 +63,7 @@ final class ConsolePages {
         var headers = exchange.getResponseHeaders();
         headers.set("ETag", page.tag());
         headers.set("Cache-Control", "no-cache");
-        headers.set("Content-Type", TYPES.getOrDefault(path, HTML));
+        headers.set("Content-Type", sourceOf(path).type());
         headers.set("Content-Security-Policy", "default-src 'self'; frame-ancestors 'none'; base-uri 'none'");
         headers.set("X-Content-Type-Options", "nosniff");
         headers.set("Referrer-Policy", "no-referrer");
@@ -78,6 +81,10 @@ final class ConsolePages {
         return null;
     }
 
+    private static Source sourceOf(String path) {
+        return Objects.requireNonNull(SOURCES.get(path));
+    }
+
     private static String tag(byte[] content) {
         CRC32C sum = new CRC32C();
         sum.update(content);
@@ -89,10 +96,10 @@ final class ConsolePages {
         if (known != null) {
             return known;
         }
-        String file = path.equals("/console") ? "index.html" : path.substring("/console/".length());
-        try (InputStream in = ConsolePages.class.getResourceAsStream(FOLDER + file)) {
+        String file = sourceOf(path).resource();
+        try (InputStream in = ConsolePages.class.getResourceAsStream(file)) {
             if (in == null) {
-                throw new FileNotFoundException(FOLDER + file);
+                throw new FileNotFoundException(file);
             }
             byte[] content = in.readAllBytes();
             Page read = new Page(content, tag(content));

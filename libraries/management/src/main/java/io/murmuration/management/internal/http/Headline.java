@@ -1,5 +1,9 @@
 package io.murmuration.management.internal.http;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.Collection;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 record Headline(String state, String text, List<String> advice) {
 
     private static final int MOST_TROUBLES = 5;
+    private static final int MOST_NAMES = 5;
     private static final String OK = "ok";
     private static final String WARN = "warn";
     private static final String BAD = "bad";
@@ -53,8 +58,8 @@ record Headline(String state, String text, List<String> advice) {
             return new Headline(
                     BAD, "This node has not joined the cluster yet.", List.of("Its log says what it waits for."));
         }
-        List<String> dead = named(view, MemberState.DEAD);
-        Headline store = group == null ? null : ofStore(group, dead);
+        List<String> dead = failed(view);
+        Headline store = group == null ? null : ofStore(group, view);
         String lost = group == null ? "" : group.path("lost_majority").asText();
         if (!lost.isEmpty()) {
             List<String> advice = new ArrayList<>(List.of(Character.toUpperCase(lost.charAt(0)) + lost.substring(1)));
@@ -75,7 +80,7 @@ record Headline(String state, String text, List<String> advice) {
         }
         List<String> advice = new ArrayList<>(store == null ? List.of() : store.advice());
         if (!dead.isEmpty()) {
-            String names = String.join(", ", dead);
+            String names = listed(dead);
             String each = dead.size() == 1 ? names : "NAME";
             String seat = hasReplica(group, dead) ? "murmuration raft remove " + each + ", and " : "";
             advice.add(
@@ -88,13 +93,41 @@ record Headline(String state, String text, List<String> advice) {
         List<String> suspects = named(view, MemberState.SUSPECT);
         if (!suspects.isEmpty()) {
             return new Headline(
-                    WARN, String.join(", ", suspects) + " may have failed: there is no sign of life.", advice);
+                    WARN, listed(suspects) + " may have failed: there is no sign of life.", advice);
         }
         if (store != null && store.state().equals(WARN)) {
             return store;
         }
         int alive = named(view, MemberState.ALIVE).size();
         return new Headline(OK, "All is well: " + count(alive, "member") + ". " + rest(store), advice);
+    }
+
+    /** Returns the transient members that have failed. They never come back, and others replace them. */
+    static List<String> goneForGood(MembershipView view) {
+        return view.members().stream()
+                .filter(member -> member.state() == MemberState.DEAD && isTransient(member))
+                .map(Member::name)
+                .toList();
+    }
+
+    private static boolean isTransient(Member member) {
+        return NodeAdvertisement.of(member).filter(NodeAdvertisement::isTransient).isPresent();
+    }
+
+    private static List<String> failed(MembershipView view) {
+        return view.members().stream()
+                .filter(member -> member.state() == MemberState.DEAD && !isTransient(member))
+                .map(Member::name)
+                .toList();
+    }
+
+    static boolean missesMembers(MembershipView view) {
+        return !failed(view).isEmpty() || !named(view, MemberState.SUSPECT).isEmpty();
+    }
+
+    private static String listed(Collection<String> names) {
+        return names.stream().limit(MOST_NAMES).collect(Collectors.joining(", "))
+                + (names.size() > MOST_NAMES ? " and " + (names.size() - MOST_NAMES) + " more" : "");
     }
 
     boolean isBad() {
@@ -131,58 +164,94 @@ record Headline(String state, String text, List<String> advice) {
         return store == null ? "" : store.text();
     }
 
-    /** @param dead members that are known to be dead: their silence needs no explanation */
-    private static Headline ofStore(JsonNode group, List<String> dead) {
+    private static Headline ofStore(JsonNode group, MembershipView view) {
         String waiting = group.path("waiting").asText();
-        boolean works = group.path("quorum").asBoolean()
-                && !group.path("leader").asText().isEmpty();
+        boolean hasLeader = !group.path("leader").asText().isEmpty();
+        boolean works = group.path("quorum").asBoolean() && hasLeader;
         if (!waiting.isEmpty() && !works) {
             return new Headline(BAD, "This node has no store yet.", List.of("It waits: " + waiting));
+        } else if (group.path("replicas").isEmpty()) {
+            return new Headline(
+                    BAD,
+                    "No replica of the store has answered in time.",
+                    List.of("They may be busy, stopped or out of reach: read their logs."));
         }
         int voters = 0;
         int answering = 0;
         TreeSet<String> silent = new TreeSet<>();
         for (JsonNode replica : group.path("replicas")) {
             boolean votes = !replica.path("role").asText().equals("learner");
-            boolean answers = replica.path("answers").asBoolean();
+            // One that the leader hears from is only slow to answer this node.
+            boolean runs = replica.path("answers").asBoolean()
+                    || (works && replica.path("active").asBoolean() && isAlive(view, replica.path("node").asText()));
             voters += votes ? 1 : 0;
-            answering += votes && answers ? 1 : 0;
-            if (!answers) {
+            answering += votes && runs ? 1 : 0;
+            if (!runs && (votes || !isGone(view, replica.path("node").asText()))) {
                 silent.add(replica.path("node").asText());
             }
         }
         int majority = voters / 2 + 1;
-        String names = String.join(", ", silent);
-        if (voters == 0 || answering < majority || group.path("leader").asText().isEmpty()) {
-            return new Headline(
-                    BAD,
-                    NO_LEADER,
-                    silent.isEmpty()
-                            ? List.of("A majority of its voters must run and reach each other.")
-                            : List.of("Start " + names + ": " + majority + " of " + voters
-                                    + " voters must run and reach each other."));
+        if (answering < majority || !hasLeader) {
+            return withoutMajority(view, silent, majority + " of " + voters + " voters", works);
         }
         int spare = answering - majority;
         String text = voters == 1
-                ? "The store has one voter: with three, one may fail."
+                ? "The store has one voter: with three, it can lose one."
                 : spare == 0
                         ? "The store works, and stops if one more voter fails."
-                        : count(spare, "voter") + " may fail.";
+                        : "The store can lose " + count(spare, "voter") + ".";
+        List<String> warnings = warnings(group, view, silent);
+        return new Headline(warnings.isEmpty() ? OK : WARN, text, warnings);
+    }
+
+    /** @param works whether a replica knows a leader that a majority follows */
+    private static Headline withoutMajority(MembershipView view, Set<String> silent, String voters, boolean works) {
+        List<String> running = silent.stream().filter(name -> isAlive(view, name)).toList();
+        List<String> stopped = silent.stream()
+                .filter(name -> !isAlive(view, name) && !isGone(view, name))
+                .toList();
+        List<String> advice = new ArrayList<>();
+        String rule = voters + " must run and reach each other.";
+        advice.add(stopped.isEmpty() ? rule : "Start " + listed(stopped) + ": " + rule);
+        if (!running.isEmpty()) {
+            advice.add("See why there is no answer from " + listed(running) + ", which may be busy.");
+        }
+        return works && running.size() == silent.size()
+                ? new Headline(WARN, "Most voters of the store answer slowly.", advice.subList(1, advice.size()))
+                : new Headline(BAD, NO_LEADER, advice);
+    }
+
+    private static List<String> warnings(JsonNode group, MembershipView view, Set<String> silent) {
         List<String> warnings = new ArrayList<>();
-        if (!waiting.isEmpty()) {
+        if (!group.path("waiting").asText().isEmpty()) {
             // The store works here, so the trouble is another node's.
-            warnings.add(waiting);
+            warnings.add(group.path("waiting").asText());
         }
         String quiet = group.path("quiet").path("text").asText();
         if (!quiet.isEmpty()) {
             warnings.add(Character.toUpperCase(quiet.charAt(0)) + quiet.substring(1));
         }
-        silent.removeAll(dead);
-        if (!silent.isEmpty()) {
-            warnings.add("See why there is no answer from " + String.join(", ", silent) + ".");
+        List<String> gone = silent.stream().filter(name -> isGone(view, name)).toList();
+        if (!gone.isEmpty()) {
+            warnings.add("The vote of " + listed(gone) + " goes to another instance, as soon as one runs.");
+        }
+        // The silence of a member that has failed needs no explanation.
+        List<String> unexplained = silent.stream()
+                .filter(name -> view.member(name).filter(member -> member.state() == MemberState.DEAD).isEmpty())
+                .toList();
+        if (!unexplained.isEmpty()) {
+            warnings.add("See why there is no answer from " + listed(unexplained) + ".");
         }
         group.path("autopilot").path("warnings").forEach(warning -> warnings.add(warning.asText()));
-        return new Headline(warnings.isEmpty() ? OK : WARN, text, warnings);
+        return warnings;
+    }
+
+    private static boolean isAlive(MembershipView view, String name) {
+        return view.member(name).filter(member -> member.state() == MemberState.ALIVE).isPresent();
+    }
+
+    private static boolean isGone(MembershipView view, String name) {
+        return view.member(name).filter(member -> member.state() == MemberState.DEAD && isTransient(member)).isPresent();
     }
 
     private static String count(int number, String of) {

@@ -1,5 +1,6 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
@@ -69,6 +70,19 @@ public interface ManagedNode {
      */
     default CompletionStage<String> storeVersion() {
         return CompletableFuture.completedStage("");
+    }
+
+    /** Notes the changes and the figures of consensus in these, until the endpoint closes. */
+    default void record(Timeline timeline, Trends trends) {}
+
+    /** Returns the name of the cluster. */
+    default String clusterName() {
+        return "";
+    }
+
+    /** Returns what consensus has counted on this node; fails if it takes no part. */
+    default CompletionStage<CoordinationStats> consensusStats() {
+        return CompletableFuture.failedStage(new IllegalStateException("no consensus"));
     }
 
     /** Returns the figures of the port for clients of ZooKeeper; empty if the node has none. */

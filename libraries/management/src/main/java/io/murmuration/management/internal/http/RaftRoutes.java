@@ -297,7 +297,8 @@ final class RaftRoutes {
                         .put("generation", arbiter.generation())
                         .put("lease_ms", arbiter.leaseMillis())
                         .put("problem", arbiter.problem())
-                        .put("loss", arbiter.loss()));
+                        .put("loss", arbiter.loss())
+                        .put("backup_ms", arbiter.backup().toEpochMilli()));
         node.zookeeper()
                 .ifPresent(port -> json.putObject("zookeeper")
                         .put("serving", port.serves())

@@ -47,7 +47,7 @@ final class RequestDispatcher {
         this.routes = new Routes(
                 node,
                 new NodeRoutes(node, this::metrics),
-                new ConsoleFeed(node, settings.console() == ConsoleMode.WRITE),
+                new ConsoleFeed(node, settings.console()),
                 logins,
                 store);
         this.admission = new LocalRights(node);

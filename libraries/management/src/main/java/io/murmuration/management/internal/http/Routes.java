@@ -86,6 +86,8 @@ final class Routes {
         }
         events("/console/events", USER, console::tell);
         answer("GET", "/console/history", NODE, USER, request -> Answer.json(200, console.history()));
+        answer("GET", "/console/trends", NODE, USER, request -> Answer.json(200, console.trends()));
+        answer("GET", "/status", NODE, USER, request -> Answer.json(200, console.headline()));
         answer("GET", "/console/now", NODE, USER, request -> Answer.json(200, console.headline()));
     }
 

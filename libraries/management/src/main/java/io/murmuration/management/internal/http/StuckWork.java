@@ -1,5 +1,7 @@
 package io.murmuration.management.internal.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.api.KeyRange;
@@ -59,6 +61,9 @@ final class StuckWork {
     /** A service leaves the catalogue with its last instance. It is missed for so long. */
     private static final long MISSED_NANOS = Duration.ofMinutes(10).toNanos();
 
+    /** The view of the console for each kind of trouble. */
+    private static final List<String> VIEWS = List.of("entities", "services", "topics", "jobs", "elections");
+
     private static final int MOST_SERVICES = 10_000;
 
     private final StuckSubscribers stalls;
@@ -69,8 +74,10 @@ final class StuckWork {
     /** The slots that ran nowhere at the last look, by name. Only the look in progress uses it. */
     private Map<String, BitSet> unplaced = Map.of();
 
+    private int types;
     private long leastNanos = Duration.ofMillis(10).toNanos();
     private volatile List<Trouble> known = UNKNOWN;
+    private volatile ObjectNode parts = JsonNodeFactory.instance.objectNode();
     private volatile long nextNanos = System.nanoTime();
     private CompletableFuture<?> look = CompletableFuture.completedFuture(null);
 
@@ -89,11 +96,16 @@ final class StuckWork {
         return known;
     }
 
+    /** Returns which parts the last look has found in use, and which of them in trouble. */
+    ObjectNode parts() {
+        return parts.deepCopy();
+    }
+
     private void look(ClusterStore store) {
         long began = System.nanoTime();
         try {
-            List<List<Trouble>> kinds =
-                    List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+            List<List<Trouble>> kinds = new ArrayList<>();
+            VIEWS.forEach(view -> kinds.add(new ArrayList<>()));
             addSites(store, kinds.get(1));
             addServices(store, kinds.get(1));
             boolean mayMove = addSlots(store, kinds.get(0));
@@ -106,9 +118,14 @@ final class StuckWork {
                 kinds.get(2).clear();
                 addSubscribers(store, kinds.get(2));
             }
-            addSingletons(store, kinds.get(0));
             addRefusals(store, kinds.get(0));
             addJobs(store, kinds.get(3));
+            addSingletons(store, kinds.get(4));
+            ObjectNode used = PartsInUse.of(store, types, services.size());
+            for (int i = 0; i < VIEWS.size(); i++) {
+                used.withObjectProperty(VIEWS.get(i)).put("warns", !kinds.get(i).isEmpty());
+            }
+            parts = used;
             // Few are shown, so the first of each kind comes before the rest.
             known = Stream.concat(
                             kinds.stream().flatMap(kind -> kind.stream().limit(1)),
@@ -131,7 +148,9 @@ final class StuckWork {
     private boolean addSlots(ClusterStore store, List<Trouble> found) throws IOException, InterruptedException {
         Map<String, BitSet> now = new TreeMap<>();
         boolean mayMove = false;
-        for (SlotPlaces type : SlotPlaces.read(store, store, "")) {
+        List<SlotPlaces> all = SlotPlaces.read(store, store, "");
+        types = all.size();
+        for (SlotPlaces type : all) {
             type.outlived().keySet().forEach(place -> found.add(outlived("A slot of ", type.name(), place)));
             addDead(store, type.name(), found);
             BitSet slots = type.unplaced();

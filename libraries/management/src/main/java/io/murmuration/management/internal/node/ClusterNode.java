@@ -1,5 +1,7 @@
 package io.murmuration.management.internal.node;
 
+import io.murmuration.management.internal.http.Trends;
+import io.murmuration.management.internal.http.Timeline;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -164,9 +166,22 @@ final class ClusterNode implements ManagedNode {
 
     @Override
     public CompletionStage<String> storeVersion() {
-        return observer.map(ConsensusObserver::stats)
-                .orElseGet(() -> CompletableFuture.failedStage(new IllegalStateException("no consensus")))
-                .handle((stats, failure) -> stats == null ? "" : version(stats));
+        return consensusStats().handle((stats, failure) -> stats == null ? "" : version(stats));
+    }
+
+    @Override
+    public CompletionStage<CoordinationStats> consensusStats() {
+        return observer.map(ConsensusObserver::stats).orElseGet(ManagedNode.super::consensusStats);
+    }
+
+    @Override
+    public void record(Timeline timeline, Trends trends) {
+        observer.ifPresent(consensus -> consensus.record(timeline, trends));
+    }
+
+    @Override
+    public String clusterName() {
+        return membership.settings().clusterName();
     }
 
     private static String version(CoordinationStats stats) {

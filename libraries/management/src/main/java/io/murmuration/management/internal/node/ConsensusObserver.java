@@ -1,5 +1,7 @@
 package io.murmuration.management.internal.node;
 
+import io.murmuration.management.internal.http.Trends;
+import io.murmuration.management.internal.http.Timeline;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
@@ -38,6 +40,7 @@ final class ConsensusObserver implements AutoCloseable {
     private volatile @Nullable Future<?> checks;
     private volatile String waiting = "the search for a cluster has not started yet";
     private volatile boolean hasReplica;
+    private volatile @Nullable ConsoleRecorder recorder;
 
     /** @param system whose catalogue of services and configuration start when they are used */
     ConsensusObserver(Coordination coordination, Membership membership, ActorSystem<?> system) {
@@ -81,6 +84,14 @@ final class ConsensusObserver implements AutoCloseable {
         checks = checker.scheduleWithFixedDelay(reachability::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Notes what the console shows of the past, until this is closed. */
+    void record(Timeline timeline, Trends trends) {
+        ConsoleRecorder own = new ConsoleRecorder(coordination, () -> membership.view().self(), timeline, trends);
+        recorder = own;
+        long period = Trends.PERIOD.toMillis();
+        var unused = checker.scheduleWithFixedDelay(own::sample, period, period, TimeUnit.MILLISECONDS);
+    }
+
     /** Returns what {@link #observe} checks repeatedly. */
     Reachability reachability(Consumer<String> stopped, Consumer<String> unreachable) {
         Reachability reachability =
@@ -97,6 +108,10 @@ final class ConsensusObserver implements AutoCloseable {
             repeated.cancel(true);
         }
         checker.shutdownNow();
+        ConsoleRecorder own = recorder;
+        if (own != null) {
+            own.close();
+        }
     }
 
     private Optional<NodeAdvertisement> nodeAdvertisement() {

@@ -109,8 +109,10 @@ final class Reachability {
         if (failures == 0) {
             reachable();
         } else if (failures >= trouble.certainAfter) {
+            boolean mayBeBusy = trouble == Trouble.SLOW || trouble == Trouble.STRANGE;
             String text = "this node cannot be reached at " + own.get().endpoint()
-                    + ", its advertised address for consensus (" + trouble.text + "): correct " + SETTINGS;
+                    + ", its advertised address for consensus (" + trouble.text + "): "
+                    + (mayBeBusy ? "it may be short of processor time; if it is not, look at " : "correct ") + SETTINGS;
             // Behind some NATs only other nodes reach the address. If this node leads, they do.
             boolean certain = trouble == Trouble.ANOTHER || (leads == Leader.NONE && trouble != Trouble.UNKNOWN_NAME);
             unreachable.accept(certain ? text : "");
@@ -126,7 +128,7 @@ final class Reachability {
         SILENT("nothing accepts a connection there", 2),
         /** This node may also be too busy, as during a start. */
         SLOW("nothing accepts a connection there in time", 5),
-        STRANGE("no node answers there", 5),
+        STRANGE("no node answers there in time", 5),
         ANOTHER("another node answers there", 2);
 
         private final String text;

@@ -1,5 +1,6 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.consensus.SingletonWorker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
@@ -134,9 +135,50 @@ class ConsoleTest extends InBrowser {
                 .contains(HOSTILE + " entities 16", "alpha: 16", HOSTILE + " " + carts.slotOf("<b>ann") + " alpha");
         assertThat(browser.findElements(By.cssSelector("img, main b"))).isEmpty();
 
+        showAllTabs();
         follow("Elections");
         await("_sharded/" + HOSTILE);
         assertThat(browser.findElement(By.tagName("main")).getText()).doesNotContain("_slot/");
+    }
+
+    @Test
+    void theOverviewHasTheClusterItsChartsAndWhatHasHappened() {
+        Coordination coordination = Coordination.get(service);
+        open(store + "/console");
+        await("alpha leads the store");
+        Awaitility.await("a sample").atMost(PATIENCE).until(() -> {
+            get(coordination.kv().put("overview", "yes"));
+            return browser.findElement(By.className("charts")).getText().contains("writes of this node");
+        });
+        coordination.singleton(SingletonWorker.of("<i>billing", String.class, token -> Behaviors.ignore()));
+        coordination.entities(EntityType.of("<i>cart", String.class, 4, entity -> Behaviors.ignore()));
+
+        await("The worker <i>billing runs on alpha");
+        await("4 slots of <i>cart started on alpha");
+        assertThat(browser.findElement(By.cssSelector(".tile.leader")).getText()).contains("alpha", "leader");
+        assertThat(browser.findElements(By.cssSelector("figure canvas"))).hasSize(3);
+        assertThat(browser.findElements(By.cssSelector("td i"))).isEmpty();
+    }
+
+    @Test
+    void theTabsAreOneRowAndThoseOfUnusedPartsArePutAway() {
+        open(store + "/console");
+        await("All is well");
+        Awaitility.await("the tabs")
+                .atMost(PATIENCE)
+                .until(() -> browser.findElements(By.linkText("Services")).isEmpty());
+        assertThat(browser.findElement(By.linkText("Members")).getDomAttribute("data-count")).isEqualTo("1");
+
+        showAllTabs();
+
+        assertThat(browser.findElements(By.cssSelector("nav a")))
+                .allMatch(WebElement::isDisplayed)
+                .extracting(tab -> tab.getLocation().getY())
+                .containsOnly(browser.findElement(By.linkText("Services")).getLocation().getY());
+    }
+
+    private static void showAllTabs() {
+        browser.executeScript("document.querySelector('nav button').click()");
     }
 
     @Test
@@ -416,6 +458,7 @@ class ConsoleTest extends InBrowser {
         browser.manage().logs().get(LogType.BROWSER);
         open(store + "/console");
         await("All is well");
+        showAllTabs();
         List<String> views = browser.findElements(By.cssSelector("nav a")).stream()
                 .map(WebElement::getText)
                 .toList();

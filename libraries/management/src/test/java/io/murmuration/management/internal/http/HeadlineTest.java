@@ -1,5 +1,8 @@
 package io.murmuration.management.internal.http;
 
+import java.util.Map;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -48,7 +51,7 @@ class HeadlineTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "aaa yyy alpha | ok | All is well: 3 members. 1 voter may fail. | ''",
+                "aaa yyy alpha | ok | All is well: 3 members. The store can lose 1 voter. | ''",
                 "aad yyn alpha | warn | gamma has failed. The store works, and stops if one more voter fails."
                         + " | Start gamma again. If it is gone for good: murmuration raft remove gamma, and"
                         + " murmuration members --remove gamma",
@@ -56,7 +59,7 @@ class HeadlineTest {
                 "aas yyy alpha | warn | gamma may have failed: there is no sign of life. | ''",
                 "add ynn | bad | The store has no leader: it accepts no writes and grants no locks."
                         + " | Start beta, gamma: 2 of 3 voters must run and reach each other.",
-                "a y alpha | ok | All is well: 1 member. The store has one voter: with three, one may fail. | ''",
+                "a y alpha | ok | All is well: 1 member. The store has one voter: with three, it can lose one. | ''",
                 "aaa | ok | 'All is well: 3 members. ' | ''",
             })
     void aSentenceSaysWhatIsWrongAndWhatToDo(String cluster, String state, String text, String advice)
@@ -77,6 +80,42 @@ class HeadlineTest {
         assertThat(String.join(" ", headline.advice())).contains(advice);
     }
 
+    private static Member goneForGood(String name) {
+        Member dead = StubNode.member(name, MemberState.DEAD);
+        String advertised = new NodeAdvertisement("h:1", 1, 1, true, 1, NodeAdvertisement.State.INITIALISED, 1)
+                .as(NodeAdvertisement.Kind.TRANSIENT)
+                .text();
+        Attributes attributes = new Attributes(
+                1, dead.address(), Map.of(NodeAdvertisement.ENDPOINT, advertised), dead.tags(), 1, 1);
+        return new Member(dead.id(), dead.incarnation(), dead.state(), attributes);
+    }
+
+    @Test
+    void aTransientInstanceThatWasKilledIsAProblemOnlyWhileItHasAVote() throws JsonProcessingException {
+        MembershipView replaced = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'), goneForGood("old"));
+        MembershipView voting = StubNode.view(1, member(0, 'a'), member(1, 'a'), goneForGood("gamma"));
+
+        assertThat(Headline.of(replaced, group("yyy", "alpha")).state()).isEqualTo("ok");
+        assertThat(Headline.of(voting, group("yyn", "alpha")))
+                .isEqualTo(new Headline(
+                        "warn",
+                        "The store works, and stops if one more voter fails.",
+                        List.of("The vote of gamma goes to another instance, as soon as one runs.")));
+    }
+
+    @Test
+    void slowAnswersAreNoMissingLeaderAndNobodyIsToStartARunningNode() throws JsonProcessingException {
+        MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
+
+        assertThat(Headline.of(view, ((ObjectNode) group("ynn", "alpha")).put("quorum", true)))
+                .isEqualTo(new Headline(
+                        "warn",
+                        "Most voters of the store answer slowly.",
+                        List.of("See why there is no answer from beta, gamma, which may be busy.")));
+        assertThat(Headline.of(view, group("", "")).text()).isEqualTo("No replica of the store has answered in time.");
+        assertThat(Headline.of(view, group("ynn", "")).advice()).noneMatch(advice -> advice.startsWith("Start"));
+    }
+
     @Test
     void troubleOfAnotherNodeIsAWarningWhereTheStoreWorks() throws JsonProcessingException {
         ObjectNode group = (ObjectNode) group("yyy", "alpha");
@@ -84,7 +123,7 @@ class HeadlineTest {
         MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
 
         assertThat(Headline.of(view, group))
-                .isEqualTo(new Headline("warn", "1 voter may fail.", List.of("beta belongs to another cluster")));
+                .isEqualTo(new Headline("warn", "The store can lose 1 voter.", List.of("beta belongs to another cluster")));
         assertThat(Headline.of(view, group.put("quorum", false)).text()).isEqualTo("This node has no store yet.");
     }
 
@@ -110,7 +149,7 @@ class HeadlineTest {
         group.putObject("quiet").put("text", "the cluster waits");
 
         assertThat(Headline.of(view, group))
-                .isEqualTo(new Headline("warn", "1 voter may fail.", List.of("The cluster waits")));
+                .isEqualTo(new Headline("warn", "The store can lose 1 voter.", List.of("The cluster waits")));
     }
 
     @Test

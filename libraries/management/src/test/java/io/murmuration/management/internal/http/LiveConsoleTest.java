@@ -1,5 +1,6 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.membership.member.Tags;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -59,7 +60,7 @@ class LiveConsoleTest extends InBrowser {
         }
         node.view = StubNode.view(1, members);
         try (ManagementApi api = ManagementApi.start(node, anyPort())) {
-            open("http://127.0.0.1:" + api.address().getPort() + "/console");
+            open("http://127.0.0.1:" + api.address().getPort() + "/console#members");
             await("1000 of 1000 are alive");
             assertThat(browser.findElements(By.cssSelector("tbody tr"))).hasSize(1_000);
             WebElement row = browser.findElement(By.xpath("//tr[th='node-7']"));
@@ -75,6 +76,33 @@ class LiveConsoleTest extends InBrowser {
     }
 
     @Test
+    void manyMembersAreAPictureOfZonesAndVersionsWhoseNamesStayText() throws IOException {
+        StubNode node = new StubNode();
+        Member[] members = new Member[252];
+        for (int i = 0; i < members.length; i++) {
+            MemberState state = i == 0 ? MemberState.DEAD : i < 250 ? MemberState.ALIVE : MemberState.LEFT;
+            Member plain = StubNode.member("node-" + i, state);
+            Tags tags = Tags.none().with("zone", "<u>" + i % 3).with("app-version", i < 50 ? "<u>2" : "1");
+            members[i] = new Member(plain.id(), 1, state, plain.attributes().withTags(tags));
+        }
+        node.view = StubNode.view(1, members);
+        try (ManagementApi api = ManagementApi.start(node, anyPort())) {
+            open("http://127.0.0.1:" + api.address().getPort() + "/console");
+            await("Zone <u>0: 84 members");
+            await("version <u>2: 50");
+            assertThat(browser.findElements(By.cssSelector("li.dot"))).hasSize(249);
+            assertThat(browser.findElement(By.className("tile")).getText()).contains("node-0", "dead");
+            assertThat(browser.findElement(By.cssSelector("#advice code")).getText())
+                    .isEqualTo("murmuration members --remove node-0");
+            assertThat(browser.findElements(By.tagName("u"))).isEmpty();
+
+            browser.findElement(By.cssSelector("nav a.warn")).click();
+            await("249 of 250 are alive");
+            await("2 members have gone for good");
+        }
+    }
+
+    @Test
     void aLongTableHasPages() throws IOException {
         StubNode node = new StubNode();
         Member[] members = new Member[1_001];
@@ -83,7 +111,7 @@ class LiveConsoleTest extends InBrowser {
         }
         node.view = StubNode.view(1, members);
         try (ManagementApi api = ManagementApi.start(node, anyPort())) {
-            open("http://127.0.0.1:" + api.address().getPort() + "/console");
+            open("http://127.0.0.1:" + api.address().getPort() + "/console#members");
             await("Rows 1 to 1000 of 1,001");
             assertThat(browser.findElements(By.cssSelector("tbody tr"))).hasSize(1_000);
 
@@ -195,7 +223,7 @@ class LiveConsoleTest extends InBrowser {
         node.view = StubNode.view(
                 1, StubNode.member("alpha", MemberState.ALIVE), StubNode.member("beta", MemberState.ALIVE));
         try (ManagementApi api = ManagementApi.start(node, anyPort())) {
-            open("http://127.0.0.1:" + api.address().getPort() + "/console");
+            open("http://127.0.0.1:" + api.address().getPort() + "/console#members");
             await("2 of 2 are alive");
 
             browser.findElement(By.cssSelector("input[type=search]")).sendKeys("BET");
