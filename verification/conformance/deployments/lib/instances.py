@@ -116,7 +116,7 @@ class Instance:
         self.ready = False
 
     def note_cluster(self) -> None:
-        """Reads the node's own endpoint `raft` (docs/operation/bootstrap.md), which needs no majority."""
+        """Reads the node's own endpoint `raft` (docs/operation/production.md), which needs no majority."""
         asked = now()
         for member in (self.ask("GET", "/members") or {}).get("members", []):
             fields = member["endpoints"].get("raft", "").split(";")

@@ -9,6 +9,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link Topic} whose messages are objects of one class, which travel as JSON. It has the
  * guarantees and limits of that topic. Thread-safe.
+ *
+ * <p>A field of the type {@code Object} arrives as a map, list, text, boolean or number, so a small
+ * {@code Long} becomes an {@code Integer}. A {@code Date} keeps only milliseconds, a collection
+ * loses its comparator, and a field that a subclass hides is not sent.
  */
 public final class ObjectTopic<T> {
 

@@ -43,6 +43,9 @@ public final class EntityRef<M> {
      * has crashed. It fails with {@link TimeoutException} if no reply comes in time: the message
      * may have been handled then, or may still be.
      *
+     * <p>A message in the entity's own stash counts as handled, so the ask times out if the entity
+     * then fails.
+     *
      * @param message creates the message from the address for the reply
      */
     public <R> CompletionStage<R> ask(Function<ActorRef<R>, M> message, Duration timeout) {

@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  * different owner, unless the owner has a name ({@link #as}). An owner that requests a lock that it
  * already holds gets it at once, and has to release it as often as it acquired it. {@code
  * docs/guides/locks.md} states what is guaranteed, and what no lock can guarantee.
+ *
+ * <p>A callback on the future of a lock counts as the thread that made that request, unless it runs
+ * on another executor.
+ *
+ * <p>A callback on the future of a lock counts as the thread that made that request, unless it runs
+ * on another executor.
  */
 public final class Locks {
 
@@ -81,7 +87,7 @@ public final class Locks {
      * Returns a lock on a path and on all paths below it. Two owners exclude each other if one path
      * is the other or lies below it, and one of them writes. It is independent of other kinds of
      * locks. Requests fail with {@link io.murmuration.consensus.api.Reason#UNSUPPORTED} while a
-     * replica runs an older release. {@code docs/guides/tree-locks.md} states the order of grants.
+     * replica runs an older release. {@code docs/guides/locks.md} states the order of grants.
      *
      * @param path such as {@code tenant/7}: 1 to 16 parts with slashes between them, at most 255
      *     bytes

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A lease of Akka that is a lock in Murmuration's store. Akka creates it where its configuration
- * names {@code murmuration.lease}, see {@code docs/guides/akka-cluster.md}. Thread-safe.
+ * names {@code murmuration.lease}, see {@code docs/guides/akka.md}. Thread-safe.
  *
  * <p>{@link #checkLease} returns false, and the callback is called, before another owner can
  * acquire the lease. A node that reaches no majority of the store acquires nothing: the future

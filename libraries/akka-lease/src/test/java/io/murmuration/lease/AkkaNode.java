@@ -77,9 +77,9 @@ final class AkkaNode implements AutoCloseable {
 
     static Config manual() {
         try {
-            Matcher block = MANUAL.matcher(Files.readString(Path.of("../..", "docs/guides/akka-cluster.md")));
+            Matcher block = MANUAL.matcher(Files.readString(Path.of("../..", "docs/guides/akka.md")));
             if (!block.find()) {
-                throw new AssertionError("docs/guides/akka-cluster.md has no configuration");
+                throw new AssertionError("docs/guides/akka.md has no configuration");
             }
             return ConfigFactory.parseString(block.group(1));
         } catch (IOException e) {

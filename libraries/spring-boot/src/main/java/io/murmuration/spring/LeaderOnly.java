@@ -19,6 +19,12 @@ import java.lang.annotation.Target;
  * started when this node leads, and stopped before another node can.
  *
  * <p>As with {@code @Transactional}, a call from within the same object is not checked.
+ *
+ * <p>If the {@code stop} of a {@code SmartLifecycle} bean outlasts the session, the beans of two
+ * nodes run at the same time.
+ *
+ * <p>If the {@code stop} of a {@code SmartLifecycle} bean outlasts the session, the beans of two
+ * nodes run at the same time.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -23,7 +23,7 @@
  * <li>"thesis": Diego Ongaro, "Consensus: Bridging Theory and Practice", Stanford University, 2014.
  * It is also the source of pre-vote, check-quorum, reads, leases and the transfer of leadership.
  * <li>Names such as etcd#7331: reports in the issue tracker of that project.
- * {@code docs/internals/planted-bugs.md} lists the known bugs that tests plant into this package.
+ * The lab's {@code PlantedBugs} lists the known bugs that tests plant into this package.
  * </ul>
  */
 @NullMarked

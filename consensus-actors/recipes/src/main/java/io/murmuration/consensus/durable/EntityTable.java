@@ -481,7 +481,9 @@ public final class EntityTable {
         void apply() {
             long added = 0;
             for (Map.Entry<EntityKeys, Share> each : shares.entrySet()) {
-                sweep(each.getKey(), each.getValue());
+                if (each.getValue().addedBytes > 0) {
+                    sweep(each.getKey(), each.getValue());
+                }
                 if (exceeds(each.getKey(), each.getValue())) {
                     throw full(each.getKey(), each.getValue());
                 }
@@ -505,7 +507,7 @@ public final class EntityTable {
                     && host.bytesOf(type.prefix()) + share.addedBytes > share.limitBytes;
         }
 
-        /** Ids go with later commands: a timer would make an idle cluster write. */
+        /** Ids go with later commands that add bytes: a timer would make an idle cluster write. */
         private void sweep(EntityKeys type, Share share) {
             int[] swept = {0};
             keys.scan(KeyRange.prefix(type.expiries()), expiry -> {

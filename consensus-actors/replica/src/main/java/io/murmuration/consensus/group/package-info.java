@@ -21,7 +21,7 @@
  *
  * <p>"Thesis" in a comment means Diego Ongaro, "Consensus: Bridging Theory and Practice", Stanford
  * University, 2014. This package follows its chapters 4 (configuration changes), 5 (snapshots) and
- * 6 (sessions and reads). The rules S-1 to S-12 are in {@code docs/guides/sessions.md}.
+ * 6 (sessions and reads). The rules S-1 to S-12 are in {@code docs/internals/store.md}.
  */
 @NullMarked
 package io.murmuration.consensus.group;

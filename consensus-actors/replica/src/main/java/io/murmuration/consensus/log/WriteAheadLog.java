@@ -56,6 +56,9 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
     /** Larger writes are left to the log's thread, so that the caller can continue. */
     private static final long HERE_BYTES_MAX = 32 << 10;
 
+    /** The same while the caller serves reads, each of which would wait for the write. */
+    private static final long HERE_BYTES_MAX_BESIDE_READS = 4 << 10;
+
     private record Queued(StorageAppend append, long bytes, long takenNanos) {}
 
     private final SegmentedLog log;
@@ -156,12 +159,12 @@ public final class WriteAheadLog implements LogStore, AutoCloseable {
      * @return false if that would not be faster: nothing was accepted, and the appends can be
      *     offered
      */
-    public boolean writeHere(List<StorageAppend> appends) {
+    public boolean writeHere(List<StorageAppend> appends, boolean besideReads) {
         long bytes = 0;
         for (int i = 0; i < appends.size(); i++) {
             bytes += SegmentedLog.bytesOf(appends.get(i));
         }
-        if (bytes > HERE_BYTES_MAX || !isQuiet() || log.wantsNext()) {
+        if (bytes > (besideReads ? HERE_BYTES_MAX_BESIDE_READS : HERE_BYTES_MAX) || !isQuiet() || log.wantsNext()) {
             return false;
         }
         // An interrupt would close the channel, and with it the log: it is deferred.

@@ -143,7 +143,7 @@ class WriteAheadLogTest {
         try (WriteAheadLog log = start()) {
             List<StorageAppend> both = List.of(append(entry(1, 1)), commit(1, 0, 1));
 
-            assertThat(log.writeHere(both)).isTrue();
+            assertThat(log.writeHere(both, false)).isTrue();
 
             assertThat(durable).containsExactlyElementsOf(both);
             assertThat(log.lastIndex()).isEqualTo(1);
@@ -166,7 +166,7 @@ class WriteAheadLogTest {
             log.offer(append(entry(1, 1)));
             writing.await();
 
-            boolean written = log.writeHere(List.of(append(entry(1, 2))));
+            boolean written = log.writeHere(List.of(append(entry(1, 2))), false);
             goOn.countDown();
 
             assertThat(written).isFalse();
@@ -193,7 +193,7 @@ class WriteAheadLogTest {
                     log.offer(append(entry(1, index)));
                     assertThat(next()).isEqualTo(append(entry(1, index)));
                 }
-                assertThat(log.writeHere(List.of(append(entry(1, 4))))).isFalse();
+                assertThat(log.writeHere(List.of(append(entry(1, 4))), false)).isFalse();
             } finally {
                 goOn.countDown();
             }
@@ -203,7 +203,9 @@ class WriteAheadLogTest {
     @Test
     void largeWritesAreLeftToTheLogsThread() {
         try (WriteAheadLog log = start()) {
-            assertThat(log.writeHere(List.of(append(entry(1, 1, 33_000))))).isFalse();
+            assertThat(log.writeHere(List.of(append(entry(1, 1, 33_000))), false))
+                    .isFalse();
+            assertThat(log.writeHere(List.of(append(entry(1, 1, 5_000))), true)).isFalse();
             assertThat(log.lastIndex()).isZero();
         }
     }
@@ -212,8 +214,8 @@ class WriteAheadLogTest {
     void aSlowDiskIsLeftToTheLogsThreadUntilItIsQuickAgain() throws InterruptedException {
         try (WriteAheadLog log = start()) {
             disk.listener = () -> nanos.addAndGet(9_000_000);
-            log.writeHere(List.of(append(entry(1, 1))));
-            assertThat(log.writeHere(List.of(append(entry(1, 2))))).isFalse();
+            log.writeHere(List.of(append(entry(1, 1))), false);
+            assertThat(log.writeHere(List.of(append(entry(1, 2))), false)).isFalse();
 
             disk.listener = () -> {};
             int index = 2;
@@ -229,7 +231,7 @@ class WriteAheadLogTest {
     void anInterruptOfTheCallerIsKeptFromTheLogAndForTheCaller(@TempDir Path directory) {
         try (WriteAheadLog log = start(new RealDisk(directory))) {
             Thread.currentThread().interrupt();
-            log.writeHere(List.of(append(entry(1, 1))));
+            log.writeHere(List.of(append(entry(1, 1))), false);
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(durable).hasSize(1);
@@ -242,7 +244,7 @@ class WriteAheadLogTest {
         WriteAheadLog log = start();
         disk.failure = new IOException("bad block");
 
-        assertThat(log.writeHere(List.of(append(entry(1, 1))))).isTrue();
+        assertThat(log.writeHere(List.of(append(entry(1, 1))), false)).isTrue();
 
         assertThat(failed).hasSize(1);
         assertThat(durable).isEmpty();

@@ -9,6 +9,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * How the application registers itself. The names are those of Spring Cloud Consul.
  *
+ * <p>The check of {@code healthCheckPath} accepts any certificate. With {@code secure=true} in the
+ * metadata, clients call the instance over HTTPS.
+ *
  * @param enabled whether there are discovery and registration
  * @param register whether the application registers itself
  * @param serviceName null = {@code spring.application.name}

@@ -141,6 +141,9 @@ public final class JsonPayloads<T> {
                         "an object of " + value.getClass().getName() + " would arrive as " + arrives.getName()
                                 + ": name the subtypes with @JsonTypeInfo and @JsonSubTypes");
             }
+            if (sent.isOnly(arrives)) {
+                return payload;
+            }
             WrittenClasses arrived = write(copy, OutputStream.nullOutputStream());
             sent.keyMissingIn(arrived).ifPresent(key -> {
                 throw new IllegalArgumentException(

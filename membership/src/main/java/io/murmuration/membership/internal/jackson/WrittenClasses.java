@@ -62,6 +62,11 @@ final class WrittenClasses extends JsonGeneratorDelegate {
         super.writeFieldName(name);
     }
 
+    /** Returns whether it has noted one object of this class, and nothing else. */
+    boolean isOnly(Class<?> type) {
+        return keys.isEmpty() && counts.size() == 1 && counts.getOrDefault(type, 0) == 1;
+    }
+
     /** Returns the class of a key that another one has not noted. */
     Optional<Class<?>> keyMissingIn(WrittenClasses other) {
         return keys.stream()

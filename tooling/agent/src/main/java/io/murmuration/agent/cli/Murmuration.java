@@ -1,14 +1,13 @@
 package io.murmuration.agent.cli;
 
-import picocli.CommandLine.Model.UsageMessageSpec;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
 import io.murmuration.chat.ChatCommand;
 import io.murmuration.membership.SettingsReader;
 import io.murmuration.security.text.ShownText;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;

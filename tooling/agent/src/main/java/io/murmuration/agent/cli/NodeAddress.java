@@ -1,9 +1,5 @@
 package io.murmuration.agent.cli;
 
-import java.util.function.Function;
-import java.util.Set;
-import java.util.HashSet;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.management.internal.node.RunDirectory;
@@ -14,10 +10,14 @@ import java.net.URI;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -68,9 +68,8 @@ final class NodeAddress {
         @Option(
                 names = "--node",
                 paramLabel = "NAME",
-                description =
-                        "Use the node of this name on this machine (default: $MURMURATION_NODE, a name or a URL; "
-                                + "else any, if all belong to one cluster).")
+                description = "Use the node of this name on this machine (default: $MURMURATION_NODE, a name or a URL; "
+                        + "else any, if all belong to one cluster).")
         private @Nullable String name;
 
         @Option(
@@ -158,7 +157,9 @@ final class NodeAddress {
         @Nullable String name = choice != null ? choice.name : usual.isEmpty() ? null : usual;
         List<RunFile> running = name == null ? running(directories(environment), null) : List.of();
         return running.size() > 1
-                ? ofOneCluster(running, run -> client(run, environment).within(LOOK).get("/members"))
+                ? ofOneCluster(
+                                running,
+                                run -> client(run, environment).within(LOOK).get("/members"))
                         .orElseGet(() -> find(directories(environment), null))
                 : find(directories(environment), name);
     }
@@ -170,10 +171,11 @@ final class NodeAddress {
                 Set<List<String>> known = new HashSet<>();
                 members.apply(run)
                         .path("members")
-                        .forEach(each -> known.add(
-                                List.of(each.path("name").asText(), each.path("address").asText())));
+                        .forEach(each -> known.add(List.of(
+                                each.path("name").asText(), each.path("address").asText())));
                 return Optional.of(run)
-                        .filter(any -> running.stream().allMatch(each -> known.contains(List.of(each.name(), each.gossip()))));
+                        .filter(any ->
+                                running.stream().allMatch(each -> known.contains(List.of(each.name(), each.gossip()))));
             } catch (CommandFailure silent) {
                 // The next one may answer.
             }

@@ -34,7 +34,8 @@ final class StatusCommand extends NodeCommandOptions {
     }
 
     static List<String> lines(JsonNode status) {
-        List<String> lines = new ArrayList<>(List.of(status.path("text").asText().strip()));
+        List<String> lines =
+                new ArrayList<>(List.of(status.path("text").asText().strip()));
         status.path("advice").forEach(advice -> lines.add("  " + advice.asText()));
         lines.add("");
         add(lines, "asked", status.path("node").asText());
@@ -45,11 +46,14 @@ final class StatusCommand extends NodeCommandOptions {
         store.path("voters").forEach(voter -> voters.add(voter.asText()));
         add(lines, "voters", String.join(", ", voters));
         if (store.has("used_bytes")) {
-            double share = 100 * store.path("used_bytes").asDouble() / store.path("limit_bytes").asDouble();
+            double share = 100
+                    * store.path("used_bytes").asDouble()
+                    / store.path("limit_bytes").asDouble();
             add(lines, "store", String.format(Locale.ROOT, "%.0f %% full", share));
         }
         if (store.has("backup_age_ms")) {
-            long seconds = Duration.ofMillis(store.path("backup_age_ms").asLong()).toSeconds();
+            long seconds =
+                    Duration.ofMillis(store.path("backup_age_ms").asLong()).toSeconds();
             add(lines, "backup", (seconds < 120 ? seconds + " s" : seconds / 60 + " min") + " old");
         }
         add(lines, "arbiter", store.path("arbiter").path("place").asText());

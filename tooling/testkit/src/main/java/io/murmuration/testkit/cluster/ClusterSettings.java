@@ -26,7 +26,7 @@ public record ClusterSettings(int nodes, long seed, String config) {
     public ClusterSettings {
         if (nodes < 1 || nodes > MAX_NODES) {
             throw new IllegalArgumentException("nodes = " + nodes + ": a cluster has 1 to " + MAX_NODES
-                    + ", preferably an odd number. For thousands, use the simulator (docs/internals/simulation.md)");
+                    + ", preferably an odd number. For thousands, use the simulator (docs/internals/testing.md)");
         }
         parse(config);
     }

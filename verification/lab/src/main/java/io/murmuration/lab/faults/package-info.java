@@ -9,7 +9,7 @@
  * same seed are similar, not equal. The checks themselves are in {@code testkit.history}. The
  * design follows Jepsen and the robustness tests of etcd.
  *
- * <p>Start with {@link io.murmuration.lab.faults.FaultRun}; docs/internals/faults.md.
+ * <p>Start with {@link io.murmuration.lab.faults.FaultRun}; docs/internals/testing.md.
  */
 @NullMarked
 package io.murmuration.lab.faults;

@@ -1,6 +1,5 @@
 package io.murmuration.lab.compatibility;
 
-import java.time.Instant;
 import io.murmuration.config.ConfigService;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.api.CoordinationException;
@@ -28,6 +27,7 @@ import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
 import io.murmuration.services.Services;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -201,8 +201,8 @@ final class TroubledNode implements ManagedNode {
 
         @Override
         public Optional<ArbiterWatch.Status> arbiter() {
-            return Optional.of(
-                    new ArbiterWatch.Status("/mnt/backups", 2, 30_000, "it is away", "a backup", false, true, Instant.EPOCH));
+            return Optional.of(new ArbiterWatch.Status(
+                    "/mnt/backups", 2, 30_000, "it is away", "a backup", false, true, Instant.EPOCH));
         }
 
         @Override

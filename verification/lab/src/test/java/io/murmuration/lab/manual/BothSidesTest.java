@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The behaviour on both sides of a network partition in docs/internals/guarantees.md. */
+/** The behaviour on both sides of a network partition in docs/internals/testing.md. */
 @Tag("real-time")
 @MurmurationTest(nodes = 3)
 class BothSidesTest {

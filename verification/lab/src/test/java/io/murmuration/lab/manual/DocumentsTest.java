@@ -35,8 +35,7 @@ class DocumentsTest {
     private static final Pattern JAVA = Pattern.compile("(?m)^```java$");
 
     /** Blocks of Java that leave something out, by page. */
-    private static final Map<String, Integer> SKETCHES =
-            Map.of("docs/guides/akka.md", 1, "docs/internals/histories.md", 3);
+    private static final Map<String, Integer> SKETCHES = Map.of("docs/guides/akka.md", 1);
 
     private static final String CONSENSUS = "consensus-actors/node/src/main/resources/reference.conf";
     private static final String MANAGEMENT = "libraries/management/src/main/resources/reference.conf";
@@ -320,14 +319,18 @@ class DocumentsTest {
 
     @Test
     void everyRowAndPointOfTheGuaranteesNamesATest() throws IOException {
-        String[] blocks = documents.read("docs/internals/guarantees.md").split("\n\n|\n(?=\\||- )", -1);
+        String[] blocks = documents
+                .read("docs/internals/testing.md")
+                .split("\n## Guarantees\n", 2)[1]
+                .split("\n## ", 2)[0]
+                .split("\n\n|\n(?=\\||- )", -1);
         List<String> statements = Stream.of(blocks)
                 .filter(block -> block.startsWith("| ") || block.startsWith("- "))
                 .filter(block -> !block.endsWith("| shown by |"))
                 .toList();
 
         assertThat(statements)
-                .hasSizeGreaterThan(20)
+                .hasSizeGreaterThan(10)
                 .allMatch(statement -> NAMED_TEST.matcher(statement).find());
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The example of {@code docs/guides/entities.md}. */
+/** The example of {@code docs/guides/workers.md}. */
 @Tag("cluster")
 @MurmurationTest(nodes = 1)
 class EntitiesPageTest {

@@ -23,19 +23,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the project of {@code docs/start/first-cluster.md}, as it is printed there. */
+/** Compiles and runs the first projects of {@code docs/start}, as they are printed there. */
 @Tag("process")
 class QuickStartTest {
 
     private static final Pattern START =
             Pattern.compile("(?m)^NODE=(\\w+) PORT=(\\d+) java -cp 'target/classes:target/dependency/\\*' Main$");
-    private static final Pattern COUNTED = Pattern.compile("\\w+ counted to \\d+");
-    private static final Pattern WORKS = Pattern.compile("\\w+ works on the report");
+    private static final Pattern COUNTED = Pattern.compile("\\w+ counted to \\d+|ann has \\d+ items");
+    private static final Pattern WORKS = Pattern.compile("\\w+ works on the report|the till serves ann");
 
     private final Documents documents = Documents.ofProject();
     private final List<Node> nodes = new ArrayList<>();
@@ -48,7 +47,8 @@ class QuickStartTest {
     /** A process and the lines that it has printed. */
     private record Node(Process process, BlockingQueue<String> lines) {
 
-        void awaitCount() throws InterruptedException {
+        /** Returns the number in the next line that has a count. */
+        long awaitCount() throws InterruptedException {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
             List<String> before = new ArrayList<>();
             String line = lines.poll(60, TimeUnit.SECONDS);
@@ -57,17 +57,13 @@ class QuickStartTest {
                 line = lines.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
             }
             assertThat(line).as("the node counts after " + before).isNotNull();
+            return Long.parseLong(line.replaceAll("\\D", ""));
         }
 
         void kill() throws InterruptedException {
             process.destroyForcibly();
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         }
-    }
-
-    @BeforeEach
-    void readThePage() throws IOException {
-        page = documents.read("docs/start/first-cluster.md");
     }
 
     @AfterEach
@@ -77,9 +73,9 @@ class QuickStartTest {
         }
     }
 
-    @Test
-    @Tag("release")
-    void threeNodesCountAndTheJobMovesWhenItsNodeIsKilled() throws Exception {
+    /** Starts the three nodes of a page, and waits until each has counted. */
+    private void startAll(String name) throws Exception {
+        page = documents.read(name);
         List<MatchResult> starts = START.matcher(page).results().toList();
         assertThat(starts).extracting(start -> start.group(1)).containsExactly("alpha", "beta", "gamma");
         useFreePorts(starts);
@@ -91,6 +87,26 @@ class QuickStartTest {
         for (Node node : nodes) {
             node.awaitCount();
         }
+    }
+
+    @Test
+    @Tag("release")
+    void theTillMovesAndTheCartKeepsItsItemsWhenANodeIsKilled() throws Exception {
+        startAll("docs/start/first-actors.md");
+        Node till = worker(nodes);
+        long before = till.awaitCount();
+
+        till.kill();
+
+        List<Node> others = nodes.stream().filter(node -> !node.equals(till)).toList();
+        others.forEach(node -> node.lines().clear());
+        assertThat(worker(others).awaitCount()).isGreaterThan(before);
+    }
+
+    @Test
+    @Tag("release")
+    void threeNodesCountAndTheJobMovesWhenItsNodeIsKilled() throws Exception {
+        startAll("docs/start/first-cluster.md");
 
         String address = "127.0.0.1:"
                 + START.matcher(page).results().findFirst().orElseThrow().group(2);
@@ -110,7 +126,7 @@ class QuickStartTest {
         }
     }
 
-    /** Returns the node that works on the report. */
+    /** Returns the node that works on the report, or has the till. */
     private static Node worker(List<Node> among) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (System.nanoTime() - end < 0) {

@@ -51,8 +51,8 @@ final class Snippets {
     static void run(Murmuration node, Consumer<String> out) throws InterruptedException {
         Coordination shop = node.coordination();
 
-        // Runs on one node at a time. If that node dies, another one takes over.
-        shop.lead("report", leadership -> out.accept(node.name() + " writes the report"));
+        // Runs every ten seconds, on one node. If that node dies, another one takes over.
+        shop.every("report", Duration.ofSeconds(10), run -> out.accept(node.name() + " writes the report"));
 
         // One caller at a time in the whole cluster.
         shop.locked("stock", Duration.ofSeconds(30), held -> out.accept("one book sold"));

@@ -225,7 +225,9 @@ public final class TransientBackups {
 
     /** Returns when a backup was taken, by its name; the epoch if that does not say. */
     public Instant timeOf(@Nullable Saved backup) {
-        return backup == null ? Instant.EPOCH : names.parse(backup.file()).map(Entry::taken).orElse(Instant.EPOCH);
+        return backup == null
+                ? Instant.EPOCH
+                : names.parse(backup.file()).map(Entry::taken).orElse(Instant.EPOCH);
     }
 
     /** Returns the time of the backup with the highest revision. */

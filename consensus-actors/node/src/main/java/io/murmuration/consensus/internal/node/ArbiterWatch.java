@@ -1,9 +1,9 @@
 package io.murmuration.consensus.internal.node;
 
-import java.time.Instant;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import java.time.Instant;
 import java.util.Optional;
 
 /** What a node has last learned from its arbiter, for operators. Thread-safe. */

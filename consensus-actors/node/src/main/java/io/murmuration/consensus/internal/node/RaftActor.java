@@ -17,6 +17,7 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -103,6 +104,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     Wake {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftActor.class);
+
+    /** Within this time after a read, another one is likely. */
+    private static final long READS_NANOS = 20_000_000;
 
     /** The space on the disk is measured after this time. */
     private static final long LOOK_NANOS = 1_000_000_000;
@@ -250,6 +254,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     private long appender;
 
     private long appendConnection;
+
+    /** When this replica last took part in a read. */
+    private long readNanos;
+
+    private long heartbeatNanos;
     private long lookedNanos;
     private boolean logWaits;
     /** Whether the log knows its disk: until then, a write on this thread might take seconds. */
@@ -388,6 +397,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             Packet packet = packets.get(i);
             if (packet instanceof Packet.Ask ask) {
                 identity.asked(ask.request());
+                readNanos = ask.request() instanceof Request.Query ? now : readNanos;
                 replica.request(arrived.connection(), ask.request(), now);
             } else if (packet instanceof Packet.ToReplica to) {
                 lastSender = to.message().from();
@@ -395,6 +405,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                 if (to.message() instanceof RaftMessage.AppendEntries) {
                     appender = lastSender;
                     appendConnection = lastSenderConnection;
+                } else if (to.message() instanceof RaftMessage.Heartbeat) {
+                    // Heartbeats follow each other so closely only when they confirm reads.
+                    readNanos = now - heartbeatNanos < READS_NANOS ? now : readNanos;
+                    heartbeatNanos = now;
                 }
                 receive(to.message(), now);
             } else {
@@ -713,7 +727,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     /** Writes the appends of this batch on this thread, if that is the fastest way. */
     private void writeHere() {
-        if (!stopped && !log.writeHere(inlineAppends)) {
+        if (!stopped && !log.writeHere(inlineAppends, runtime.nowNanos() - readNanos < READS_NANOS)) {
             inlineAppends.forEach(this::offer);
         }
         inlineAppends.clear();

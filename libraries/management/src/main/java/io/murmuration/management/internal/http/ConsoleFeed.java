@@ -1,18 +1,18 @@
 package io.murmuration.management.internal.http;
 
-import java.util.concurrent.ExecutionException;
-import io.murmuration.membership.member.MembershipView;
-import io.murmuration.consensus.CoordinationStats;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.CoordinationStats;
+import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,13 +107,22 @@ final class ConsoleFeed {
             json.set("arbiter", group.path("arbiter"));
         }
         try {
-            CoordinationStats stats = node.consensusStats().toCompletableFuture().get();
+            CoordinationStats stats =
+                    node.consensusStats().toCompletableFuture().get();
             stats.replicas().stream()
                     .map(CoordinationStats.Replica::usage)
                     .filter(usage -> usage.quotaBytes() > 0 && usage.limitBytes() > 0)
-                    .forEach(usage -> json.put("used_bytes", usage.takenBytes()).put("limit_bytes", usage.limitBytes()));
+                    .forEach(
+                            usage -> json.put("used_bytes", usage.takenBytes()).put("limit_bytes", usage.limitBytes()));
             backupMillis = Math.max(backupMillis, stats.backups().newest().toEpochMilli());
-            json.put("backs_up", !node.store().orElseThrow().coordination().settings().backupInterval().isZero());
+            json.put(
+                    "backs_up",
+                    !node.store()
+                            .orElseThrow()
+                            .coordination()
+                            .settings()
+                            .backupInterval()
+                            .isZero());
         } catch (ExecutionException late) {
             // The headline says what is wrong.
         }

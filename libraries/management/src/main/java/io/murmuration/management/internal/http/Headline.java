@@ -1,18 +1,18 @@
 package io.murmuration.management.internal.http;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.Collection;
-import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,8 +92,7 @@ record Headline(String state, String text, List<String> advice) {
         }
         List<String> suspects = named(view, MemberState.SUSPECT);
         if (!suspects.isEmpty()) {
-            return new Headline(
-                    WARN, listed(suspects) + " may have failed: there is no sign of life.", advice);
+            return new Headline(WARN, listed(suspects) + " may have failed: there is no sign of life.", advice);
         }
         if (store != null && store.state().equals(WARN)) {
             return store;
@@ -111,7 +110,9 @@ record Headline(String state, String text, List<String> advice) {
     }
 
     private static boolean isTransient(Member member) {
-        return NodeAdvertisement.of(member).filter(NodeAdvertisement::isTransient).isPresent();
+        return NodeAdvertisement.of(member)
+                .filter(NodeAdvertisement::isTransient)
+                .isPresent();
     }
 
     private static List<String> failed(MembershipView view) {
@@ -183,7 +184,9 @@ record Headline(String state, String text, List<String> advice) {
             boolean votes = !replica.path("role").asText().equals("learner");
             // One that the leader hears from is only slow to answer this node.
             boolean runs = replica.path("answers").asBoolean()
-                    || (works && replica.path("active").asBoolean() && isAlive(view, replica.path("node").asText()));
+                    || (works
+                            && replica.path("active").asBoolean()
+                            && isAlive(view, replica.path("node").asText()));
             voters += votes ? 1 : 0;
             answering += votes && runs ? 1 : 0;
             if (!runs && (votes || !isGone(view, replica.path("node").asText()))) {
@@ -206,7 +209,8 @@ record Headline(String state, String text, List<String> advice) {
 
     /** @param works whether a replica knows a leader that a majority follows */
     private static Headline withoutMajority(MembershipView view, Set<String> silent, String voters, boolean works) {
-        List<String> running = silent.stream().filter(name -> isAlive(view, name)).toList();
+        List<String> running =
+                silent.stream().filter(name -> isAlive(view, name)).toList();
         List<String> stopped = silent.stream()
                 .filter(name -> !isAlive(view, name) && !isGone(view, name))
                 .toList();
@@ -237,7 +241,9 @@ record Headline(String state, String text, List<String> advice) {
         }
         // The silence of a member that has failed needs no explanation.
         List<String> unexplained = silent.stream()
-                .filter(name -> view.member(name).filter(member -> member.state() == MemberState.DEAD).isEmpty())
+                .filter(name -> view.member(name)
+                        .filter(member -> member.state() == MemberState.DEAD)
+                        .isEmpty())
                 .toList();
         if (!unexplained.isEmpty()) {
             warnings.add("See why there is no answer from " + listed(unexplained) + ".");
@@ -247,11 +253,15 @@ record Headline(String state, String text, List<String> advice) {
     }
 
     private static boolean isAlive(MembershipView view, String name) {
-        return view.member(name).filter(member -> member.state() == MemberState.ALIVE).isPresent();
+        return view.member(name)
+                .filter(member -> member.state() == MemberState.ALIVE)
+                .isPresent();
     }
 
     private static boolean isGone(MembershipView view, String name) {
-        return view.member(name).filter(member -> member.state() == MemberState.DEAD && isTransient(member)).isPresent();
+        return view.member(name)
+                .filter(member -> member.state() == MemberState.DEAD && isTransient(member))
+                .isPresent();
     }
 
     private static String count(int number, String of) {

@@ -28,9 +28,18 @@ final class PartsInUse {
         parts.add("elections", 0, parts.count(Area.ELECTION) > 0);
         parts.add("entities", entityTypes, !store.coordination().workerStats().isEmpty());
         parts.add("jobs", 0, parts.count(JobHistory.ALL) + parts.count(Area.QUEUE) > 0);
-        parts.add("topics", 0, parts.count(Area.TOPIC) > 0 || !membership.topicBacklogs().isEmpty());
-        parts.add("shared", 0, !membership.cacheStats().isEmpty() || membership.shared().takesPart());
-        parts.add("numbers", parts.count(Area.COUNTER), !store.coordination().rateLimitStats().isEmpty());
+        parts.add(
+                "topics",
+                0,
+                parts.count(Area.TOPIC) > 0 || !membership.topicBacklogs().isEmpty());
+        parts.add(
+                "shared",
+                0,
+                !membership.cacheStats().isEmpty() || membership.shared().takesPart());
+        parts.add(
+                "numbers",
+                parts.count(Area.COUNTER),
+                !store.coordination().rateLimitStats().isEmpty());
         parts.add("services", services, !SiteRoutes.states(store).isEmpty());
         parts.add("config", parts.count(Area.CONFIG), false);
         return parts.json;

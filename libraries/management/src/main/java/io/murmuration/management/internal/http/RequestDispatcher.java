@@ -45,11 +45,7 @@ final class RequestDispatcher {
         this.logins = new Logins(node, System::nanoTime);
         this.store = new StoreRequests(node, memory, threads);
         this.routes = new Routes(
-                node,
-                new NodeRoutes(node, this::metrics),
-                new ConsoleFeed(node, settings.console()),
-                logins,
-                store);
+                node, new NodeRoutes(node, this::metrics), new ConsoleFeed(node, settings.console()), logins, store);
         this.admission = new LocalRights(node);
     }
 

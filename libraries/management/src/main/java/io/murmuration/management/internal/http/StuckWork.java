@@ -1,7 +1,7 @@
 package io.murmuration.management.internal.http;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.EntityStats;
 import io.murmuration.consensus.api.KeyRange;

@@ -57,7 +57,10 @@ public final class Trends {
                 // A replica that starts applies what was written before.
                 boolean follows = before.applied > 0 && now.applied >= before.applied;
                 times.add(now.atMillis);
-                writes.add(follows ? (Double) (1e3 * (now.applied - before.applied) / (now.atMillis - before.atMillis)) : null);
+                writes.add(
+                        follows
+                                ? (Double) (1e3 * (now.applied - before.applied) / (now.atMillis - before.atMillis))
+                                : null);
                 commands.add(now.commands.meanAfter(before.commands));
                 syncs.add(now.syncs.meanAfter(before.syncs));
                 sizes.add(now.applied > 0 ? (Long) now.usedBytes : null);

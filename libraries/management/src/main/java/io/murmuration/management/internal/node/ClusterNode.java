@@ -1,7 +1,5 @@
 package io.murmuration.management.internal.node;
 
-import io.murmuration.management.internal.http.Trends;
-import io.murmuration.management.internal.http.Timeline;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -9,6 +7,8 @@ import io.murmuration.consensus.internal.node.PortFigures;
 import io.murmuration.management.internal.http.ClusterStore;
 import io.murmuration.management.internal.http.ManagedNode;
 import io.murmuration.management.internal.http.Metric;
+import io.murmuration.management.internal.http.Timeline;
+import io.murmuration.management.internal.http.Trends;
 import io.murmuration.management.internal.http.Watched;
 import io.murmuration.membership.MemberDetails;
 import io.murmuration.membership.Membership;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -181,7 +180,7 @@ final class ClusterNode implements ManagedNode {
 
     @Override
     public String clusterName() {
-        return membership.settings().clusterName();
+        return membership.settings().swim().cluster();
     }
 
     private static String version(CoordinationStats stats) {

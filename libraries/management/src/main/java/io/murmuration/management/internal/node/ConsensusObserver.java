@@ -1,13 +1,13 @@
 package io.murmuration.management.internal.node;
 
-import io.murmuration.management.internal.http.Trends;
-import io.murmuration.management.internal.http.Timeline;
 import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.management.internal.http.ClusterStore;
+import io.murmuration.management.internal.http.Timeline;
+import io.murmuration.management.internal.http.Trends;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.security.internal.Daemons;
@@ -86,7 +86,8 @@ final class ConsensusObserver implements AutoCloseable {
 
     /** Notes what the console shows of the past, until this is closed. */
     void record(Timeline timeline, Trends trends) {
-        ConsoleRecorder own = new ConsoleRecorder(coordination, () -> membership.view().self(), timeline, trends);
+        ConsoleRecorder own =
+                new ConsoleRecorder(coordination, () -> membership.view().self(), timeline, trends);
         recorder = own;
         long period = Trends.PERIOD.toMillis();
         var unused = checker.scheduleWithFixedDelay(own::sample, period, period, TimeUnit.MILLISECONDS);

@@ -5,12 +5,12 @@ import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.internal.worker.WorkerNames;
 import io.murmuration.consensus.lock.LockEntry;
 import io.murmuration.consensus.lock.LockKey;
-import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.management.internal.http.Timeline;
 import io.murmuration.management.internal.http.Trends;
 import java.util.HashMap;
@@ -63,7 +63,8 @@ final class ConsoleRecorder implements AutoCloseable {
         Trends.Times commands = NONE;
         for (CoordinationStats.Commands group : stats.commands()) {
             commands = new Trends.Times(
-                    commands.count() + group.times().count(), commands.nanos() + group.times().sum());
+                    commands.count() + group.times().count(),
+                    commands.nanos() + group.times().sum());
         }
         long now = System.currentTimeMillis();
         CoordinationStats.Replica store = stats.replicas().stream()
@@ -74,8 +75,14 @@ final class ConsoleRecorder implements AutoCloseable {
             trends.add(new Trends.Sample(now, 0, commands, NONE, 0));
             return;
         }
-        Trends.Times syncs = new Trends.Times(store.log().syncs().count(), store.log().syncs().sum());
-        trends.add(new Trends.Sample(now, store.status().appliedIndex(), commands, syncs, store.usage().takenBytes()));
+        Trends.Times syncs = new Trends.Times(
+                store.log().syncs().count(), store.log().syncs().sum());
+        trends.add(new Trends.Sample(
+                now,
+                store.status().appliedIndex(),
+                commands,
+                syncs,
+                store.usage().takenBytes()));
         watch(SINGLETONS);
         watch(SLOTS);
     }
@@ -90,7 +97,8 @@ final class ConsoleRecorder implements AutoCloseable {
     private synchronized void onChange(String elections, WatchEvent event) {
         if (event instanceof WatchEvent.Changed changed) {
             changed.changes().stream()
-                    .filter(change -> !change.isDelete() && LockKey.of(change.entry().key()) != null)
+                    .filter(change ->
+                            !change.isDelete() && LockKey.of(change.entry().key()) != null)
                     .map(change -> LockEntry.of(change.entry()))
                     .filter(entry -> entry.isHeld() && entry.token() == changed.revision())
                     .forEach(entry -> granted(elections, entry));

@@ -21,7 +21,8 @@ class ConsolePastTest {
         timeline.slot("cart", "beta");
 
         assertThat(timeline.toJson().path("events"))
-                .extracting(event -> event.path("type").asText() + " " + event.path("count").asInt())
+                .extracting(event ->
+                        event.path("type").asText() + " " + event.path("count").asInt())
                 .containsExactly("slots 1", "slots 500", "slots 500", "leader 0");
     }
 

@@ -1,6 +1,5 @@
 package io.murmuration.management.internal.http;
 
-import io.murmuration.consensus.SingletonWorker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.typed.ActorSystem;
@@ -15,6 +14,7 @@ import io.murmuration.consensus.Held;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Locks;
 import io.murmuration.consensus.Queue;
+import io.murmuration.consensus.SingletonWorker;
 import io.murmuration.consensus.UserAdmin;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.ConfigEdit;
@@ -155,7 +155,8 @@ class ConsoleTest extends InBrowser {
 
         await("The worker <i>billing runs on alpha");
         await("4 slots of <i>cart started on alpha");
-        assertThat(browser.findElement(By.cssSelector(".tile.leader")).getText()).contains("alpha", "leader");
+        assertThat(browser.findElement(By.cssSelector(".tile.leader")).getText())
+                .contains("alpha", "leader");
         assertThat(browser.findElements(By.cssSelector("figure canvas"))).hasSize(3);
         assertThat(browser.findElements(By.cssSelector("td i"))).isEmpty();
     }
@@ -167,14 +168,17 @@ class ConsoleTest extends InBrowser {
         Awaitility.await("the tabs")
                 .atMost(PATIENCE)
                 .until(() -> browser.findElements(By.linkText("Services")).isEmpty());
-        assertThat(browser.findElement(By.linkText("Members")).getDomAttribute("data-count")).isEqualTo("1");
+        assertThat(browser.findElement(By.linkText("Members")).getDomAttribute("data-count"))
+                .isEqualTo("1");
 
         showAllTabs();
 
         assertThat(browser.findElements(By.cssSelector("nav a")))
                 .allMatch(WebElement::isDisplayed)
                 .extracting(tab -> tab.getLocation().getY())
-                .containsOnly(browser.findElement(By.linkText("Services")).getLocation().getY());
+                .containsOnly(browser.findElement(By.linkText("Services"))
+                        .getLocation()
+                        .getY());
     }
 
     private static void showAllTabs() {

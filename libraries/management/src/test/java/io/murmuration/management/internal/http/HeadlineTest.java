@@ -1,18 +1,18 @@
 package io.murmuration.management.internal.http;
 
-import java.util.Map;
-import io.murmuration.membership.member.Attributes;
-import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,8 +85,8 @@ class HeadlineTest {
         String advertised = new NodeAdvertisement("h:1", 1, 1, true, 1, NodeAdvertisement.State.INITIALISED, 1)
                 .as(NodeAdvertisement.Kind.TRANSIENT)
                 .text();
-        Attributes attributes = new Attributes(
-                1, dead.address(), Map.of(NodeAdvertisement.ENDPOINT, advertised), dead.tags(), 1, 1);
+        Attributes attributes =
+                new Attributes(1, dead.address(), Map.of(NodeAdvertisement.ENDPOINT, advertised), dead.tags(), 1, 1);
         return new Member(dead.id(), dead.incarnation(), dead.state(), attributes);
     }
 
@@ -123,7 +123,8 @@ class HeadlineTest {
         MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'));
 
         assertThat(Headline.of(view, group))
-                .isEqualTo(new Headline("warn", "The store can lose 1 voter.", List.of("beta belongs to another cluster")));
+                .isEqualTo(new Headline(
+                        "warn", "The store can lose 1 voter.", List.of("beta belongs to another cluster")));
         assertThat(Headline.of(view, group.put("quorum", false)).text()).isEqualTo("This node has no store yet.");
     }
 

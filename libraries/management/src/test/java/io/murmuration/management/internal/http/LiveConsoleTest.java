@@ -1,6 +1,5 @@
 package io.murmuration.management.internal.http;
 
-import io.murmuration.membership.member.Tags;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -11,6 +10,7 @@ import io.murmuration.membership.member.Evidence;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
+import io.murmuration.membership.member.Tags;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,0 +1,80 @@
+# tooling/site/build copies the pages beside this file.
+site_name: Murmuration
+docs_dir: pages
+use_directory_urls: false
+theme:
+  name: material
+  font: false
+markdown_extensions:
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+nav:
+  - README.md
+  - Start:
+      - docs/start/first-cluster.md
+      - docs/start/first-actors.md
+      - docs/start/concepts.md
+      - docs/start/dependencies.md
+      - docs/start/which-api.md
+      - docs/start/coming-from.md
+  - Guides:
+      - docs/guides/coordination.md
+      - docs/guides/locks.md
+      - docs/guides/elections.md
+      - docs/guides/workers.md
+      - docs/guides/durable-entities.md
+      - docs/guides/jobs.md
+      - docs/guides/queues.md
+      - docs/guides/store.md
+      - docs/guides/sessions.md
+      - docs/guides/documents.md
+      - docs/guides/numbers.md
+      - docs/guides/rate-limits.md
+      - docs/guides/membership.md
+      - docs/guides/services.md
+      - docs/guides/sites.md
+      - docs/guides/topics.md
+      - docs/guides/durable-topics.md
+      - docs/guides/shared-state.md
+      - docs/guides/spring-boot.md
+      - docs/guides/akka.md
+      - docs/guides/etcd.md
+      - docs/guides/zookeeper.md
+      - docs/guides/consul.md
+      - docs/guides/testing.md
+  - Operation:
+      - docs/operation/production.md
+      - docs/operation/arbiter.md
+      - docs/operation/install.md
+      - docs/operation/kubernetes.md
+      - docs/operation/security.md
+      - docs/operation/upgrade.md
+      - docs/operation/monitoring.md
+      - docs/operation/troubleshooting.md
+      - docs/operation/recovery.md
+      - docs/operation/replay.md
+  - Reference:
+      - docs/reference/settings.md
+      - docs/reference/command-line.md
+      - docs/reference/http.md
+      - docs/reference/metrics.md
+      - docs/reference/etcd-api.md
+      - docs/reference/performance.md
+  - docs/known-limits.md
+  - CHANGELOG.md
+  - Contribute:
+      - CONTRIBUTING.md
+      - docs/internals/architecture.md
+      - docs/internals/testing.md
+      - docs/internals/gossip.md
+      - docs/internals/failure-detection.md
+      - docs/internals/shared-state.md
+      - docs/internals/raft.md
+      - docs/internals/algorithms.md
+      - docs/internals/bootstrap.md
+      - docs/internals/log.md
+      - docs/internals/store.md
+      - docs/internals/recipe-keys.md
+      - docs/internals/transport.md
+      - docs/internals/release.md
