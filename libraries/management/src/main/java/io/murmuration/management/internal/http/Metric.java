@@ -13,7 +13,8 @@ import java.util.TreeMap;
  *
  * @param name such as {@code murmuration_probes_total}
  * @param kind its type
- * @param help one sentence without a full stop
+ * @param help one sentence without a full stop. It names the labels, as in {@code Commands, by
+ *     group and outcome}, since {@code ReferenceTest} makes the manual of it.
  * @param samples one value for each set of labels
  */
 public record Metric(String name, Kind kind, String help, List<Sample> samples) {

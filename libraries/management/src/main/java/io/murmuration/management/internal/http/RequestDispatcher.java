@@ -200,7 +200,7 @@ final class RequestDispatcher {
                 Metric.counter("murmuration_http_requests_total", "Requests answered", requests.get()),
                 Metric.counter(
                         "murmuration_http_refused_total",
-                        "Requests refused for a foreign Host or Origin",
+                        "Requests refused with status 403, as for a foreign Host or a missing right",
                         refused.get()),
                 Metric.gauge("murmuration_http_streams", "Open event streams", threads.taken(Place.STREAM)),
                 Metric.counter(

@@ -53,40 +53,45 @@ final class ConsensusMetrics {
 
     private static void addClients(List<Metric> to, CoordinationStats.Clients clients) {
         to.add(Metric.gauge("murmuration_clients", "Connected clients that are not members", clients.connected()));
-        to.add(Metric.gauge("murmuration_clients_limit", "Clients that there is room for", clients.limit()));
+        to.add(Metric.gauge(
+                "murmuration_clients_limit",
+                "Clients that there is room for, beside those of the other ports",
+                clients.limit()));
         to.add(Metric.counter(
-                "murmuration_clients_refused_total", "Connections of clients without room", clients.refused()));
+                "murmuration_clients_refused_total",
+                "Connections of clients that were refused for lack of room",
+                clients.refused()));
     }
 
     private static void addGroups(List<Metric> to, List<Replica> replicas) {
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_group_has_leader",
-                "1 if the group has a leader that a majority follows, else 0",
+                "1 if the group has a leader that a majority follows, else 0, by group",
                 replicas,
                 replica -> replica.hasLeader() ? 1 : 0));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_group_is_leader",
-                "1 if this node leads the group, else 0",
+                "1 if this node leads the group, else 0, by group",
                 replicas,
                 replica -> replica.isLeader() ? 1 : 0));
         to.add(ofGroups(
                 Kind.COUNTER,
                 "murmuration_group_leader_changes_total",
-                "Changes of the leader or its term that this node has seen",
+                "Changes of the leader or its term that this node has seen, by group",
                 replicas,
                 Replica::leaderChanges));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_group_failures_tolerated",
-                "Running voters that may still fail, at the leader",
+                "Running voters that may still fail, by group; only at the leader",
                 replicas.stream().filter(Replica::isLeader).toList(),
                 replica -> replica.failuresTolerated().orElse(0)));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_group_lag_entries",
-                "Committed entries not yet applied here or, at the leader, not yet in the log of every replica",
+                "Committed entries not yet applied here, by group; at the leader, those the slowest replica lacks",
                 replicas,
                 Replica::lag));
     }
@@ -96,17 +101,17 @@ final class ConsensusMetrics {
         replicas.forEach(
                 replica -> syncs.put(replica.status().group(), replica.log().syncs()));
         to.add(Metric.durations(
-                "murmuration_log_sync_seconds", "Time until an append to the log is on disk", GROUP, syncs));
+                "murmuration_log_sync_seconds", "Time until an append to the log is on disk, by group", GROUP, syncs));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_log_queued_bytes",
-                "Bytes that wait to be written to the log",
+                "Bytes that wait to be written to the log, by group",
                 replicas,
                 replica -> replica.log().queuedBytes()));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_log_snapshot_timestamp_seconds",
-                "Time of the last snapshot; 0 if there was none since the start",
+                "Time of the last snapshot, by group; 0 if there was none since the start",
                 replicas,
                 replica -> replica.log().snapshot().getEpochSecond()));
         addDisks(
@@ -120,19 +125,19 @@ final class ConsensusMetrics {
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_log_disk_free_bytes",
-                "Free space on the disk of the log",
+                "Free space on the disk of the log, by group",
                 onDisk,
                 replica -> replica.usage().disk().freeBytes()));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_log_disk_used_bytes",
-                "Size of the log's segments and snapshots",
+                "Size of the log's segments and snapshots, by group",
                 onDisk,
                 replica -> replica.usage().disk().takenBytes()));
         to.add(ofGroups(
                 Kind.GAUGE,
                 "murmuration_log_next_snapshot_bytes",
-                "Disk space that the next snapshot takes at most",
+                "Disk space that the next snapshot takes at most, by group",
                 onDisk,
                 replica -> replica.usage().snapshotBytes()));
     }
@@ -147,9 +152,12 @@ final class ConsensusMetrics {
             times.put(group.group(), group.times());
         }
         to.add(new Metric(
-                "murmuration_group_commands_total", Kind.COUNTER, "Commands this node has sent, by outcome", outcomes));
+                "murmuration_group_commands_total",
+                Kind.COUNTER,
+                "Writes and requests for locks and sessions that this node has sent, by group and outcome",
+                outcomes));
         to.add(Metric.durations(
-                "murmuration_group_command_seconds", "Time from a command to its result", GROUP, times));
+                "murmuration_group_command_seconds", "Time from a command to its result, by group", GROUP, times));
     }
 
     private static Sample outcome(Commands group, String outcome, long count) {
@@ -176,7 +184,7 @@ final class ConsensusMetrics {
         to.add(new Metric(
                 "murmuration_sessions",
                 Kind.GAUGE,
-                "Open sessions of all nodes, by kind",
+                "Open sessions and leases of all nodes, by kind",
                 List.of(
                         new Sample(Map.of("kind", "session"), store.usage().sessions()),
                         new Sample(Map.of("kind", "lease"), store.usage().leases()))));
@@ -190,27 +198,27 @@ final class ConsensusMetrics {
         to.add(new Metric(
                 "murmuration_worker_running",
                 Kind.GAUGE,
-                "1 if the worker runs on this node, else 0",
+                "1 if the worker runs on this node, else 0, by worker; with slots, the number that run here",
                 ofWorkers(workers, Worker::running)));
         to.add(new Metric(
                 "murmuration_worker_restarts_total",
                 Kind.COUNTER,
-                "Times the worker was started again after it had ended by itself",
+                "Times the worker was started again after it had ended by itself, by worker",
                 ofWorkers(workers, Worker::restarts)));
         to.add(new Metric(
                 "murmuration_worker_messages_waiting",
                 Kind.GAUGE,
-                "Messages that wait for a slot, another node or the worker",
+                "Messages that wait for a slot, another node or the worker, by worker",
                 ofWorkers(workers, Worker::waiting)));
         to.add(new Metric(
                 "murmuration_worker_messages_dropped_total",
                 Kind.COUNTER,
-                "Messages of this node that were dropped",
+                "Messages of this node that were dropped, by worker",
                 ofWorkers(workers, Worker::dropped)));
         to.add(new Metric(
                 "murmuration_worker_messages_unknown_total",
                 Kind.COUNTER,
-                "Messages of this node that may have been handled or not",
+                "Messages of this node that may have been handled or not, by worker",
                 ofWorkers(workers, Worker::unknown)));
     }
 

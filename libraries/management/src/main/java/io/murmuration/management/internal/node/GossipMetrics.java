@@ -45,25 +45,25 @@ final class GossipMetrics {
         return List.of(
                 WorkMetrics.counter(
                         "murmuration_cache_kept_total",
-                        "Values that the cache has kept",
+                        "Values that the cache has kept, by cache",
                         "cache",
                         caches,
                         LocalCache.Stats::kept),
                 WorkMetrics.counter(
                         "murmuration_cache_discarded_total",
-                        "Values not kept, as they might have been stale",
+                        "Values not kept, as they might have been stale, by cache",
                         "cache",
                         caches,
                         LocalCache.Stats::discarded),
                 WorkMetrics.counter(
                         "murmuration_cache_invalidations_total",
-                        "Invalidations of other members",
+                        "Invalidations from other members, by cache",
                         "cache",
                         caches,
                         LocalCache.Stats::invalidations),
                 WorkMetrics.counter(
                         "murmuration_cache_clears_total",
-                        "Times that all entries were dropped",
+                        "Times that all entries were dropped, by cache",
                         "cache",
                         caches,
                         LocalCache.Stats::clears),

@@ -48,19 +48,19 @@ final class JobMetrics {
         return List.of(
                 WorkMetrics.gauge(
                         "murmuration_job_last_success_timestamp_seconds",
-                        "When a run of the job succeeded for the last time",
+                        "When a run of the job last succeeded, by name; missing if none has",
                         jobs.stream().filter(Job::hasSucceeded).toList(),
                         Job::label,
                         job -> job.history().succeeded().toEpochMilli() / 1e3),
                 WorkMetrics.gauge(
                         "murmuration_job_failures",
-                        "Runs of the job that have failed since its last success",
+                        "Runs of the job that have failed since its last success, by name",
                         jobs,
                         Job::label,
                         job -> job.history().failures()),
                 WorkMetrics.gauge(
                         "murmuration_job_overdue_seconds",
-                        "For how long a run of the job should have succeeded; 0 if none is late",
+                        "For how long a run has been overdue, by name: it has not succeeded, and the next is due",
                         jobs,
                         Job::label,
                         job -> job.history().overdue(now).toMillis() / 1e3),

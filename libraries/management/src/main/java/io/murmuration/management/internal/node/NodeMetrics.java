@@ -45,8 +45,11 @@ final class NodeMetrics {
         addTraffic(metrics, stats.traffic());
         List<Sample> phi = new ArrayList<>();
         stats.phi().forEach((name, value) -> phi.add(new Sample(Map.of("member", name), value)));
-        metrics.add(
-                new Metric("murmuration_phi", Kind.GAUGE, "Phi, the suspicion level, of each observed member", phi));
+        metrics.add(new Metric(
+                "murmuration_phi",
+                Kind.GAUGE,
+                "Phi, the suspicion level of the members that this node observes, by member",
+                phi));
         metrics.add(new Metric(
                 "murmuration_phi_max",
                 Kind.GAUGE,
@@ -67,7 +70,7 @@ final class NodeMetrics {
         return new Metric(
                 "murmuration_build_info",
                 Kind.GAUGE,
-                "1; the release and the newest feature level it knows",
+                "Always 1, by version and level: the release, and the newest feature level that it knows",
                 List.of(new Sample(labels, 1)));
     }
 
@@ -95,9 +98,14 @@ final class NodeMetrics {
         to.add(Metric.counter(
                 "murmuration_deaths_total", "Members declared dead with this node as an observer", swim.deaths()));
         to.add(Metric.counter(
-                "murmuration_refutations_total", "Suspicions of itself that this node refuted", swim.refutations()));
+                "murmuration_refutations_total",
+                "Times that this node was suspected and proved that it lives",
+                swim.refutations()));
         to.add(Metric.counter("murmuration_pauses_total", "Detected pauses of this process", swim.pauses()));
-        to.add(Metric.counter("murmuration_syncs_total", "Synchronisations of the view started", swim.syncs()));
+        to.add(Metric.counter(
+                "murmuration_syncs_total",
+                "Times that this node began to compare its members with those of another node",
+                swim.syncs()));
         to.add(Metric.counter(
                 "murmuration_packets_refused_total", "Packets refused because of their header", swim.packetsRefused()));
         to.add(Metric.counter(
@@ -108,7 +116,8 @@ final class NodeMetrics {
                 "murmuration_rumours_dropped_total",
                 "Updates dropped because the gossip queue was full",
                 swim.rumoursDropped()));
-        to.add(Metric.gauge("murmuration_rumours_waiting", "Updates in the gossip queue", swim.rumoursWaiting()));
+        to.add(Metric.gauge(
+                "murmuration_rumours_waiting", "Updates about members that wait to be sent", swim.rumoursWaiting()));
         to.add(Metric.gauge(
                 "murmuration_local_health",
                 "Local health score of Lifeguard, from 0 (healthy) to 8",
@@ -137,7 +146,7 @@ final class NodeMetrics {
                 seconds(
                         Kind.GAUGE,
                         "murmuration_clock_skew_bound_seconds",
-                        "The skew beyond which a warning is logged",
+                        "The skew beyond which a warning is logged: the setting max-clock-skew",
                         membership.settings().maxClockSkew()),
                 Metric.gauge(
                         "murmuration_shared_state_bytes",
@@ -150,13 +159,13 @@ final class NodeMetrics {
         return List.of(
                 WorkMetrics.counter(
                         "murmuration_rate_limit_granted_total",
-                        "Calls that got their permits",
+                        "Calls that got their permits, by name; limits after the first 99 share an empty name",
                         "name",
                         limits,
                         RateLimiter.Stats::granted),
                 WorkMetrics.counter(
                         "murmuration_rate_limit_refused_total",
-                        "Calls that did not get their permits",
+                        "Calls that did not get their permits, by name",
                         "name",
                         limits,
                         RateLimiter.Stats::refused));
@@ -225,7 +234,7 @@ final class NodeMetrics {
                         "1 while the port takes clients, else 0",
                         port.serves() ? 1 : 0),
                 Metric.gauge("murmuration_zookeeper_connections", "Open connections", port.connections()),
-                Metric.gauge("murmuration_zookeeper_watches", "Watches of these connections", port.watches()),
+                Metric.gauge("murmuration_zookeeper_watches", "Watches of the open connections", port.watches()),
                 Metric.gauge(
                         "murmuration_zookeeper_outstanding_writes",
                         "Writes that are not answered yet",
@@ -238,14 +247,17 @@ final class NodeMetrics {
                 new Metric(
                         "murmuration_zookeeper_connections_closed_total",
                         Kind.COUNTER,
-                        "Connections closed, by cause",
+                        "Connections closed, by cause; done, session-ended, session-moved and stopping are ordinary",
                         closed));
     }
 
     /** Returns the metrics of the port for clients of Consul. */
     static List<Metric> of(ConsulFigures port) {
         return List.of(
-                Metric.gauge("murmuration_consul_serving", "1 while the port answers, else 0", port.serves() ? 1 : 0),
+                Metric.gauge(
+                        "murmuration_consul_serving",
+                        "1 while the port has its registrations and is in contact with the store, else 0",
+                        port.serves() ? 1 : 0),
                 Metric.gauge("murmuration_consul_connections", "Open connections", port.connections()),
                 Metric.gauge("murmuration_consul_waiting_queries", "Queries that wait for a change", port.waiting()),
                 Metric.gauge("murmuration_consul_instances", "Instances registered at this port", port.instances()),
@@ -253,7 +265,7 @@ final class NodeMetrics {
                 Metric.counter("murmuration_consul_requests_total", "Requests received", port.requests()),
                 Metric.counter(
                         "murmuration_consul_requests_failed_total",
-                        "Requests answered with status 500",
+                        "Requests answered with status 500, such as those that found no leader",
                         port.failed()));
     }
 
@@ -268,9 +280,11 @@ final class NodeMetrics {
                         services.changes()),
                 Metric.counter(
                         "murmuration_services_writes_total", "Transactions written for instances", services.writes()),
-                Metric.counter("murmuration_services_checks_total", "Checks run", services.checks()),
+                Metric.counter("murmuration_services_checks_total", "Health checks run", services.checks()),
                 Metric.gauge(
-                        "murmuration_services_checks_late", "Checks that wait because too many run", services.late()));
+                        "murmuration_services_checks_late",
+                        "Health checks that wait because too many run",
+                        services.late()));
     }
 
     /** Returns the metrics of the node's own lock requests. */

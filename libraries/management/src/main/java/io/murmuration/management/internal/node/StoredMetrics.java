@@ -64,7 +64,7 @@ final class StoredMetrics {
     private static List<Metric> ofQuiet(@Nullable QuietTimes left) {
         return List.of(WorkMetrics.gauge(
                 "murmuration_quiet_seconds",
-                "For how long a restored or recovered store still grants nothing of this kind",
+                "For how long a restored or recovered store still grants nothing, by kind",
                 left == null ? List.of() : List.of(QuietTimes.Kind.values()),
                 (QuietTimes.Kind kind) -> Map.of("kind", kind.name().toLowerCase(Locale.ROOT)),
                 kind -> left == null ? 0 : left.millis(kind) / 1e3));
@@ -76,19 +76,19 @@ final class StoredMetrics {
         return List.of(
                 WorkMetrics.gauge(
                         "murmuration_site_age_seconds",
-                        "For how long at most the copy of the linked site has missed changes",
+                        "For how long at most the copy of the linked site has missed changes, by site",
                         sites,
                         label,
                         each -> each.age(nowMillis).toMillis() / 1e3),
                 WorkMetrics.gauge(
                         "murmuration_site_max_age_seconds",
-                        "The age beyond which the instances of the copy leave the failover",
+                        "The age beyond which the instances of the copy leave the failover, by site",
                         sites,
                         label,
                         each -> each.maxAge().toMillis() / 1e3),
                 WorkMetrics.gauge(
                         "murmuration_site_keys_left_out",
-                        "Keys of the linked site that are too large for a copy",
+                        "Keys of the linked site that are too large for a copy, by site",
                         sites,
                         label,
                         SiteState::leftOut));
@@ -114,19 +114,19 @@ final class StoredMetrics {
         return List.of(
                 WorkMetrics.gauge(
                         "murmuration_durable_topic_messages",
-                        "Messages that the topic keeps",
+                        "Messages that the topic keeps, by topic",
                         topics.stream().limit(WorkMetrics.MOST).toList(),
                         each -> Map.of("topic", each.name()),
                         Report::messages),
                 WorkMetrics.gauge(
                         "murmuration_subscriber_lag",
-                        "Messages that the subscriber has not handled",
+                        "Messages that the subscriber has not handled, by topic and subscriber",
                         shown,
                         Subscriber::labels,
                         each -> each.report().lag()),
                 WorkMetrics.gauge(
                         "murmuration_subscriber_stuck",
-                        "1 if the subscriber fails or does not advance, else 0",
+                        "1 if it keeps failing, has missed messages or has stalled for 30 s, by topic and subscriber",
                         shown,
                         Subscriber::labels,
                         each -> each.isStuck() ? 1 : 0),
@@ -140,7 +140,7 @@ final class StoredMetrics {
         return List.of(
                 WorkMetrics.gauge(
                         "murmuration_counter_value",
-                        "The number of a counter of the store",
+                        "The number of a counter of the store, by name",
                         counters,
                         each -> Map.of(
                                 "name",

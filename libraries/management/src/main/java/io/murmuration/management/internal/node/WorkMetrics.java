@@ -128,19 +128,19 @@ final class WorkMetrics {
         return List.of(
                 gauge(
                         "murmuration_queue_ready",
-                        "Items that wait for a consumer",
+                        "Items that wait for a consumer, by queue",
                         queues,
                         Queued::label,
                         each -> each.counts().ready()),
                 gauge(
                         "murmuration_queue_dead",
-                        "Items that failed too often",
+                        "Items that failed too often, by queue",
                         queues,
                         Queued::label,
                         each -> each.counts().dead()),
                 gauge(
                         "murmuration_queue_oldest_seconds",
-                        "For how long the oldest item has been ready at least, as far as this node knows",
+                        "For how long the oldest item has been ready, by queue; at most since this node started",
                         queues,
                         Queued::label,
                         Queued::oldestSeconds),
