@@ -21,6 +21,9 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
+            "If this process is killed while it waits, it stops counting as a party after",
+            "some seconds. If it is killed while its command runs, the other parties fail.",
+            "",
             "Exit code: that of the command, if there is one. 1 if the others have not arrived or",
             "ended in time, or one of them has failed; 4 if no majority of the cluster answered in",
             "time."

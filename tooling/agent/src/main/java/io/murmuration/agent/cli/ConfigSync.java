@@ -29,6 +29,11 @@ import picocli.CommandLine.Parameters;
             "MURMURATION_CONFIG_FILE and MURMURATION_CONFIG_VERSION. While it runs, newer",
             "versions wait; only the newest follows.",
             "",
+            "The file is replaced as a whole, or overwritten where that is not possible. If",
+            "another program changes it, it is written again. If the document is removed, the",
+            "file stays. Without a majority, it gets the last version that the node knows. A",
+            "crash after the write makes the command run at the next start.",
+            "",
             "Exit code with --once: 1 if the document does not exist or the command failed."
         })
 final class ConfigSync extends NodeCommandOptions {

@@ -13,7 +13,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "entities",
         description = "Shows where the slots of entities and sharded workers run, and the entities of a node.",
-        footer = {"", "Exit code 1 if no type of entities and no sharded worker has that name."})
+        footer = {
+            "",
+            "UNPLACED counts the slots that no node holds. A node that has died holds its",
+            "slots until its session expires. STARTED and DROPPED count since the node",
+            "started.",
+            "",
+            "Exit code 1 if no type of entities and no sharded worker has that name."
+        })
 final class EntitiesCommand extends NodeCommandOptions {
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Only this type of entities, or sharded worker.")

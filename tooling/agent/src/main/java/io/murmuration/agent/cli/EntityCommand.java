@@ -124,7 +124,7 @@ final class EntityCommand implements Runnable {
     @Command(
             name = "delete",
             description = "Deletes the state and the reminders of an entity, also while it runs.",
-            footer = {"", "Exit code 1 if it has neither."})
+            footer = {"", "Its durable messages stay. Exit code 1 if it has no state and no reminder."})
     static final class Delete extends OfType {
 
         @Parameters(index = "1", paramLabel = "ID", description = "The entity.")

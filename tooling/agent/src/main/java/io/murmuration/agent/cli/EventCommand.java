@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
             "An event arrives at most once, and is not stored. COMMAND runs for one event at",
             "a time, with the payload as its standard input. It finds in its environment:",
             "MURMURATION_EVENT, the name; MURMURATION_SENDER; MURMURATION_LAMPORT_TIME.",
-            "If it fails, that is printed, and the next event is handled."
+            "If it fails, that is printed, and the next event is handled.",
+            "",
+            "Exit code 1 if no member has the tags. With --follow, 3 if the node stops, or if",
+            "1,000 events wait in it."
         })
 final class EventCommand extends TopicOptions {
 

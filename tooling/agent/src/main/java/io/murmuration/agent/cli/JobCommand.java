@@ -50,7 +50,15 @@ final class JobCommand implements Runnable {
     }
 
     /** Lists jobs. */
-    @Command(name = "list", description = "Lists scheduled jobs: their last and next ticks, and their nodes.")
+    @Command(
+            name = "list",
+            description = "Lists scheduled jobs: their last and next ticks, and their nodes.",
+            footer = {
+                "",
+                "A tick is a time at which a job is due. NEXT is empty if no node schedules the",
+                "job. A tick is cut off if its code has thrown, or its node has lost the job; it",
+                "runs again unless the job forbids that. FAILURES counts since the last success."
+            })
     static final class Show extends NodeCommandOptions {
 
         @Override

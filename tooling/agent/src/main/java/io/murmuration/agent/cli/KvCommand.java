@@ -9,7 +9,13 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "kv",
         description = "Reads, changes and watches the replicated store, through a running node.",
-        footer = {"", "Exit code 1 if a key does not exist or a condition does not hold."},
+        footer = {
+            "",
+            "Keys and values are UTF-8. Other bytes are shown with the prefix `base64:`, and",
+            "keys can be typed in that form.",
+            "",
+            "Exit code 1 if a key does not exist or a condition does not hold."
+        },
         mixinStandardHelpOptions = true)
 @Subcommands({
     KvRead.Get.class,

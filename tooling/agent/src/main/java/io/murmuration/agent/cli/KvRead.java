@@ -52,7 +52,7 @@ final class KvRead {
         @Option(
                 names = "--mode",
                 description = "Consistency: linearizable (default), lease or stale. Any replica answers stale reads, "
-                        + "also without a quorum.")
+                        + "also without a quorum. With the setting lease-reads, the leader answers lease reads alone.")
         private @Nullable Mode mode;
 
         @Option(

@@ -25,6 +25,10 @@ import picocli.CommandLine.Parameters;
             "The fencing token is in MURMURATION_LOCK_TOKEN. With --hold, the command gets a",
             "SIGTERM after four fifths of that time, and a SIGKILL after nine tenths.",
             "",
+            "The same goes for --ttl while the lease cannot be renewed, so the command ends",
+            "before another can get the lock. If this process is killed, its command is",
+            "killed on Linux only: elsewhere it may still run when another has the lock.",
+            "",
             "Exit code: that of the command; 1 if the lock was not acquired in time, or was",
             "lost while the command ran, which is then killed; 4 if no majority of the",
             "cluster answered in time."

@@ -39,6 +39,12 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "node",
         description = "Runs a node. On SIGTERM, Ctrl-C and POST /leave it leaves the cluster and exits.",
+        footer = {
+            "",
+            "Without --data, --memory, --transient, --client or such settings, the node only",
+            "gossips, and has no access to the store. It sizes its heap by the memory of its",
+            "machine. MURMURATION_JAVA_OPTS takes options for the JVM, such as -Xmx1g."
+        },
         mixinStandardHelpOptions = true)
 final class NodeCommand implements Callable<Integer> {
 
@@ -179,7 +185,8 @@ final class NodeCommand implements Callable<Integer> {
             names = "--arbiter",
             paramLabel = "URL",
             description = "With --transient: a folder, a JDBC URL or s3://BUCKET/PREFIX that holds the backups,"
-                    + " and lets the store recover by itself.")
+                    + " and lets the store recover by itself. Other users of this machine can see it, so put a URL"
+                    + " with a password into --config.")
     private @Nullable String arbiter;
 
     @Option(

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
             "COMMAND runs for one query at a time, with the payload as its standard input.",
             "Its standard output is the answer, up to 1,024 bytes, if its exit code is 0. It",
             "finds in its environment: MURMURATION_QUERY, the name; MURMURATION_SENDER;",
-            "MURMURATION_LAMPORT_TIME.",
+            "MURMURATION_LAMPORT_TIME. A node has one handler for each name. A member",
+            "without one is shown as silent.",
             "",
             "Exit code 1 if no member has answered, or one has failed."
         })

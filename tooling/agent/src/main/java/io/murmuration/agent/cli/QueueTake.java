@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
             "delivered again, and is dead after 5 deliveries. The command finds in its",
             "environment: MURMURATION_ITEM, the item's number; MURMURATION_ITEM_TOKEN, the",
             "fencing token; MURMURATION_ITEM_DELIVERIES, 1 for the first delivery.",
+            "An item may be processed twice.",
             "",
             "Exit code: that of the command; 1 if there was no item in time, or the item was",
             "lost while the command ran, which is then killed; 4 if no majority of the",

@@ -135,7 +135,14 @@ final class RaftCommand implements Runnable {
     }
 
     /** Removes a replica. */
-    @Command(name = "remove", description = "Removes a replica for good. Refused if no live majority would be left.")
+    @Command(
+            name = "remove",
+            description = "Removes a replica for good. Refused if no live majority would be left.",
+            footer = {
+                "",
+                "This is for a node that is gone: one that runs or starts again joins again. To",
+                "retire a running node, use `raft decommission`."
+            })
     static final class Remove extends Change {
 
         @Override

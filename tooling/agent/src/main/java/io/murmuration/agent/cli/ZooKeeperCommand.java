@@ -45,7 +45,8 @@ final class ZooKeeperCommand implements Runnable {
     @Command(
             name = "import",
             description = "Copies all znodes of a ZooKeeper whose clients have stopped into the empty tree of the "
-                    + "cluster, with their access lists, versions and counters.")
+                    + "cluster, with their access lists, versions and counters.",
+            footer = {"", "Exit code 1 if the import is refused, 3 if the source cannot be reached."})
     static final class Import extends NodeCommandOptions {
 
         private static final String DIGEST_VARIABLE = "MURMURATION_ZOOKEEPER_DIGEST";
