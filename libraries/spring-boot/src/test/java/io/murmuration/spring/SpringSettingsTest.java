@@ -353,12 +353,12 @@ class SpringSettingsTest {
     }
 
     @Test
-    void allSettingsOfALinkInTheManualHaveRelaxedNames() throws IOException {
-        String page = Files.readString(
-                Path.of(System.getProperty("murmuration.root", "../..")).resolve("docs/reference/settings.md"));
+    void allSettingsOfALinkHaveRelaxedNames() throws IOException {
+        String defaults = Files.readString(Path.of(System.getProperty("murmuration.root", "../.."))
+                .resolve("libraries/sites/src/main/resources/reference.conf"));
 
-        assertThat(Pattern.compile("\\| `sites\\.NAME\\.([a-z-]+)`")
-                        .matcher(page)
+        assertThat(Pattern.compile("(?m)^# +([a-z-]+) = ")
+                        .matcher(defaults)
                         .results()
                         .map(row -> row.group(1)))
                 .containsExactlyInAnyOrderElementsOf(NamedSettings.LINK);

@@ -92,6 +92,16 @@ record Documents(Path top) {
         }
     }
 
+    /** Returns the folders of all modules. */
+    List<String> modules() throws IOException {
+        List<String> modules = new ArrayList<>();
+        Matcher module = Pattern.compile("<module>([^<]+)</module>").matcher(read("pom.xml"));
+        while (module.find()) {
+            modules.add(module.group(1));
+        }
+        return modules;
+    }
+
     String read(String name) throws IOException {
         return Files.readString(top.resolve(name));
     }

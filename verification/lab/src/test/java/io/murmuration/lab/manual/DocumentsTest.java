@@ -2,9 +2,6 @@ package io.murmuration.lab.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigRenderOptions;
 import io.murmuration.lab.LabMain;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Checks of the documents: links, commands, snippets, settings and tables. */
+/** Checks of the documents: links, commands, snippets and tables. */
 @Tag("lab")
 class DocumentsTest {
 
@@ -37,17 +34,6 @@ class DocumentsTest {
     /** Blocks of Java that leave something out, by page. */
     private static final Map<String, Integer> SKETCHES =
             Map.of("docs/guides/akka.md", 1, "docs/internals/histories.md", 3);
-
-    private static final String CONSENSUS = "consensus-actors/node/src/main/resources/reference.conf";
-    private static final String MANAGEMENT = "libraries/management/src/main/resources/reference.conf";
-    private static final String CONFIG = "libraries/config/src/main/resources/reference.conf";
-    private static final String SERVICES = "libraries/services/src/main/resources/reference.conf";
-    private static final String ETCD = "ports/etcd/src/main/resources/reference.conf";
-    private static final String CONSUL = "ports/consul/src/main/resources/reference.conf";
-    private static final String ZOOKEEPER = "ports/zookeeper/src/main/resources/reference.conf";
-    private static final String SETTINGS = "membership/src/main/resources/reference.conf";
-    private static final String ROOT = "murmuration.membership.";
-    private static final String LAN = ROOT + "profiles.lan.";
 
     private final Documents documents = Documents.ofProject();
 
@@ -165,7 +151,7 @@ class DocumentsTest {
     @Test
     void theDiagramOfTheModulesMatchesThePoms() throws IOException {
         List<String> wanted = new ArrayList<>();
-        for (String module : modules()) {
+        for (String module : documents.modules()) {
             Matcher needs = Pattern.compile("<dependency><groupId>io\\.murmuration</groupId><artifactId>murmuration-"
                             + "([\\w-]+)</artifactId>"
                             + "(?:<scope>provided</scope>|(?<=-http</artifactId>)<optional>true</optional>)?"
@@ -187,15 +173,6 @@ class DocumentsTest {
                 .matcher(documents.read(module + "/pom.xml"));
         assertThat(own.find()).as(module).isTrue();
         return own.group(1);
-    }
-
-    private List<String> modules() throws IOException {
-        List<String> modules = new ArrayList<>();
-        Matcher module = Pattern.compile("<module>([^<]+)</module>").matcher(documents.read("pom.xml"));
-        while (module.find()) {
-            modules.add(module.group(1));
-        }
-        return modules;
     }
 
     /** Leaves out arrows that a longer way makes too, as a picture does. */
@@ -220,73 +197,6 @@ class DocumentsTest {
     private static boolean reaches(Map<String, Set<String>> next, String from, String to) {
         return next.getOrDefault(from, Collections.emptySet()).stream()
                 .anyMatch(via -> via.equals(to) || reaches(next, via, to));
-    }
-
-    @Test
-    void everySettingIsInTheTableWithItsDefault() throws IOException {
-        Config settings = ConfigFactory.parseFile(
-                        documents.top().resolve(SETTINGS).toFile())
-                .resolve()
-                .withoutPath("akka");
-        Map<String, String> wanted = new TreeMap<>();
-        settings.entrySet().forEach(entry -> {
-            String key = entry.getKey();
-            String value = entry.getValue().render(ConfigRenderOptions.concise());
-            if (key.startsWith(LAN)) {
-                wanted.put("membership." + key.substring(LAN.length()), value.replaceAll("^\"|\"$", ""));
-            } else if (!key.startsWith(ROOT + "profiles.") && !key.contains("dispatcher.")) {
-                wanted.put(key.substring("murmuration.".length()), value);
-            }
-        });
-        wanted.put("membership.tags", "{}");
-        ConfigFactory.parseFile(documents.top().resolve(CONSENSUS).toFile())
-                .withFallback(ConfigFactory.parseFile(
-                        documents.top().resolve(MANAGEMENT).toFile()))
-                .withFallback(
-                        ConfigFactory.parseFile(documents.top().resolve(CONFIG).toFile()))
-                .withFallback(ConfigFactory.parseFile(
-                        documents.top().resolve(SERVICES).toFile()))
-                .withFallback(
-                        ConfigFactory.parseFile(documents.top().resolve(ETCD).toFile()))
-                .withFallback(ConfigFactory.parseFile(
-                        documents.top().resolve(ZOOKEEPER).toFile()))
-                .withFallback(
-                        ConfigFactory.parseFile(documents.top().resolve(CONSUL).toFile()))
-                .resolve()
-                .getConfig("murmuration")
-                .entrySet()
-                .stream()
-                .filter(entry -> !entry.getKey().contains("dispatcher."))
-                .forEach(entry -> wanted.put(entry.getKey(), entry.getValue().render(ConfigRenderOptions.concise())));
-
-        Map<String, String> shown = new TreeMap<>();
-        Matcher row = Pattern.compile("(?m)^\\| `([a-z.-]+)` \\| `([^`|]*)` \\|")
-                .matcher(documents.read("docs/reference/settings.md"));
-        while (row.find()) {
-            shown.put(row.group(1), row.group(2));
-        }
-        assertThat(shown).isEqualTo(wanted);
-    }
-
-    @Test
-    void theOtherProfilesAreShownWhereTheyDifferFromLan() throws IOException {
-        Config profiles = ConfigFactory.parseFile(
-                        documents.top().resolve(SETTINGS).toFile())
-                .resolve()
-                .getConfig(ROOT + "profiles");
-        List<String> wanted = new ArrayList<>();
-        profiles.getConfig("lan").entrySet().forEach(entry -> {
-            String key = entry.getKey();
-            String lan = profiles.getString("lan." + key);
-            String fast = profiles.getString("fast." + key);
-            String wan = profiles.getString("wan." + key);
-            if (!lan.equals(fast) || !lan.equals(wan)) {
-                wanted.add("| " + key + " | " + lan + " | " + fast + " | " + wan + " |");
-            }
-        });
-        Collections.sort(wanted);
-
-        assertThat(documents.read("docs/reference/settings.md")).contains(wanted);
     }
 
     @Test
