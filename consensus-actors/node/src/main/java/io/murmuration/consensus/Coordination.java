@@ -804,12 +804,6 @@ public final class Coordination implements Extension {
      * Acquires a lock, runs {@code task} on a thread of its own, and releases the lock when it has
      * returned. Blocks until then. Code that runs under a lock may ask for the same lock again.
      *
-     * <p>From Kotlin, name the type of the task's exceptions, as in {@code
-     * locked<RuntimeException>(...)}.
-     *
-     * <p>From Kotlin, name the type of the task's exceptions, as in {@code
-     * locked<RuntimeException>(...)}.
-     *
      * @param patience how long to wait for the lock
      * @throws io.murmuration.consensus.api.CoordinationException if the lock was not acquired, or
      *     was lost while the task ran, or if this node stops and could not wait for the task any

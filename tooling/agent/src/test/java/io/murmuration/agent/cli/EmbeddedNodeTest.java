@@ -139,7 +139,7 @@ class EmbeddedNodeTest {
     void anyNodeShowsEntitiesAndOneThatIsRefusedSaysSo() throws IOException {
         Entities<String> carts = Coordination.get(service).entities(carts(16));
         carts.entity("ann").tell("book");
-        until(() -> output("shop", "entities"), """
+        until(() -> output("shop", "entities", "cart"), """
                 NAME  KIND      SLOTS  UNPLACED  NODES
                 cart  entities     16         0  shop: 16
 

@@ -101,7 +101,10 @@ record Headline(String state, String text, List<String> advice) {
         return new Headline(OK, "All is well: " + count(alive, "member") + ". " + rest(store), advice);
     }
 
-    /** Returns the transient members that have failed. They never come back, and others replace them. */
+    /**
+     * Returns the transient members that have failed. They never come back, and others replace
+     * them.
+     */
     static List<String> goneForGood(MembershipView view) {
         return view.members().stream()
                 .filter(member -> member.state() == MemberState.DEAD && isTransient(member))

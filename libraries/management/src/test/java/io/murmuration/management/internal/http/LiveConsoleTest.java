@@ -149,7 +149,7 @@ class LiveConsoleTest extends InBrowser {
         views.groups.put("h:2", seeing(StubStore.view(2, "follower", 40, 38), "alive"));
         node.store = Optional.of(views);
         try (ManagementApi api = ManagementApi.start(node, anyPort())) {
-            open("http://127.0.0.1:" + api.address().getPort() + "/console");
+            open("http://127.0.0.1:" + api.address().getPort() + "/console#members");
 
             await("The nodes differ about beta");
             assertThat(browser.findElements(By.xpath("//tr[th='As seen by']/th")))
