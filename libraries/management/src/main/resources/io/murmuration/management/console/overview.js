@@ -6,7 +6,9 @@ import uPlot from './uplot.js';
 const MOST_NAMED = 24;
 const VERSIONS = 4;
 const FIRST_EVENTS = 12;
-const QUARTER = 15 * 60;
+
+/** A chart shows at least so many seconds. */
+const SHORTEST = 120;
 
 /** The cluster at a glance. */
 export class Overview {
@@ -15,7 +17,7 @@ export class Overview {
     this.facts = element('dl', {class: 'facts'});
     this.picture = element('div', {class: 'zones'});
     this.legend = element('p', {class: 'quiet legend'});
-    const millis = (value) => `${Number(value.toPrecision(2))} ms`;
+    const millis = (value) => `${Number(value.toFixed(value < 10 ? 1 : 0)).toLocaleString('en')} ms`;
     this.charts = [
       new Chart('Writes a second', (value) => Number(value.toPrecision(3)).toLocaleString('en'),
           ['writes_per_second', '']),
@@ -40,7 +42,8 @@ export class Overview {
     const [{members}, trends] = await Promise.all([get('/members'), get('/console/trends')]);
     this.facts.replaceChildren(...facts(status).map(([name, ...value]) =>
       element('div', {}, element('dt', {}, name), element('dd', {}, ...value))));
-    this.draw(members.filter((member) => !isGone(member, status)), status.store ?? {});
+    const store = status.store ?? {};
+    this.draw(members.filter((member) => !isGone(member, status) || store.voters?.includes(member.name)), store);
     this.charts.forEach((chart) => chart.show(trends));
     if (status.events !== this.seen) {
       this.seen = status.events;
@@ -159,17 +162,21 @@ class Chart {
     const colour = (name) => () => getComputedStyle(document.documentElement).getPropertyValue(name);
     const axis = {stroke: colour('--quiet'), grid: {stroke: colour('--line'), width: 1}, ticks: {show: false}};
     const clock = (at) => new Date(at * 1000).toLocaleTimeString([], {hour: '2-digit', minute: '2-digit', hour12: false});
+    const steps = this.format === bytes ? {incrs: Array.from({length: 44}, (none, bits) => 2 ** bits)} : {};
     return new uPlot({
       ...this.size(),
       legend: {show: false},
       cursor: {show: false},
       padding: [10, 16, 0, 0],
       scales: {
-        x: {range: (plot, first, last) => [(plot.data[0].at(-1) ?? last) - QUARTER, plot.data[0].at(-1) ?? last]},
+        x: {range: ({data: [times]}) => {
+          const last = times.at(-1) ?? Date.now() / 1000;
+          return [Math.min(times[0] ?? last, last - SHORTEST), last];
+        }},
         y: {range: (plot, least, most) => [0, 1.1 * most || 1]},
       },
-      axes: [{...axis, size: 26, space: 70, values: (plot, ticks) => ticks.map(clock)},
-        {...axis, size: 72, space: 34, values: (plot, ticks) => ticks.map(this.format)}],
+      axes: [{...axis, size: 26, space: 70, incrs: [60, 120, 300, 600, 3600], values: (plot, ticks) => ticks.map(clock)},
+        {...axis, size: 72, space: 34, ...steps, values: (plot, ticks) => ticks.map(this.format)}],
       series: [{}, ...this.series.map((each, i) => ({stroke: colour(`--version-${i}`), width: 2, points: {show: false}}))],
     }, data, this.area);
   }
