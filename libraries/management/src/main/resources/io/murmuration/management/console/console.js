@@ -13,10 +13,10 @@ const VIEWS = {
   entities: ['Entities', Entities],
   jobs: ['Jobs and queues', Work],
   topics: ['Topics', Topics],
-  shared: ['Shared state', Shared],
+  shared: ['Shared', Shared],
   numbers: ['Counters', Numbers],
   services: ['Services', Services],
-  config: ['Configuration', Config],
+  config: ['Config', Config],
   keys: ['Keys', Keys],
 };
 const FIRST_PAUSE = 500;

@@ -201,12 +201,13 @@ record Headline(String state, String text, List<String> advice) {
             return withoutMajority(view, silent, majority + " of " + voters + " voters", works);
         }
         int spare = answering - majority;
+        List<String> warnings = warnings(group, view, silent);
         String text = voters == 1
                 ? "The store has one voter: with three, it can lose one."
                 : spare == 0
                         ? "The store works, and stops if one more voter fails."
-                        : "The store can lose " + count(spare, "voter") + ".";
-        List<String> warnings = warnings(group, view, silent);
+                        : "The store can lose " + count(spare, "voter")
+                                + (warnings.isEmpty() ? "." : ", but needs attention.");
         return new Headline(warnings.isEmpty() ? OK : WARN, text, warnings);
     }
 

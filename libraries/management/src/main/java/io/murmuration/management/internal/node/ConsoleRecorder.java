@@ -16,6 +16,7 @@ import io.murmuration.management.internal.http.Trends;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notes what the console shows of the past, also while none is open. It watches where workers start
@@ -32,6 +33,7 @@ final class ConsoleRecorder implements AutoCloseable {
     private final Timeline timeline;
     private final Trends trends;
     private final Map<String, WatchHandle> watches = new HashMap<>();
+    private CoordinationEvent.@Nullable LeaderChanged lastLeader;
     private long sessionsLost;
     private boolean isClosed;
 
@@ -43,8 +45,9 @@ final class ConsoleRecorder implements AutoCloseable {
         coordination.listen(this::onEvent, Runnable::run);
     }
 
-    private void onEvent(CoordinationEvent event) {
-        if (event instanceof CoordinationEvent.LeaderChanged changed) {
+    private synchronized void onEvent(CoordinationEvent event) {
+        if (event instanceof CoordinationEvent.LeaderChanged changed && !changed.equals(lastLeader)) {
+            lastLeader = changed;
             timeline.leader(changed.leader(), changed.term());
         } else if (event instanceof CoordinationEvent.Joined) {
             sample();

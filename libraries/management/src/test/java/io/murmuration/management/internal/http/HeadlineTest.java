@@ -124,7 +124,9 @@ class HeadlineTest {
 
         assertThat(Headline.of(view, group))
                 .isEqualTo(new Headline(
-                        "warn", "The store can lose 1 voter.", List.of("beta belongs to another cluster")));
+                        "warn",
+                        "The store can lose 1 voter, but needs attention.",
+                        List.of("beta belongs to another cluster")));
         assertThat(Headline.of(view, group.put("quorum", false)).text()).isEqualTo("This node has no store yet.");
     }
 
@@ -150,7 +152,8 @@ class HeadlineTest {
         group.putObject("quiet").put("text", "the cluster waits");
 
         assertThat(Headline.of(view, group))
-                .isEqualTo(new Headline("warn", "The store can lose 1 voter.", List.of("The cluster waits")));
+                .isEqualTo(new Headline(
+                        "warn", "The store can lose 1 voter, but needs attention.", List.of("The cluster waits")));
     }
 
     @Test
