@@ -339,7 +339,12 @@ public final class Courier {
         write(visit, item.failed(nowMillis, why));
     }
 
-    /** The slot stops in good order, which is no failure of the items that are on trial. */
+    /** The item of an entity is ending this process, so {@link #stop} takes nothing back for it. */
+    public void convict(String id) {
+        visitOf(id).trial = Trial.NONE;
+    }
+
+    /** The slot has stopped in good order, which is no failure of the items that are on trial. */
     public void stop() {
         for (Visit visit : visits.values()) {
             if (visit.trial == Trial.OPEN && visit.deliveredMillis != 0) {
@@ -403,6 +408,7 @@ public final class Courier {
             case HANDLED -> write(visit, item.handled(deliveredMillis));
             case GONE -> lookAgain(visit, nowMillis);
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
+            case FATAL -> postpone(visit, ending.why(), nowMillis);
             case POSTPONED -> {
                 if (visit.trial == Trial.OPEN) {
                     visit.error = ending.why();

@@ -1,5 +1,6 @@
 package io.murmuration.consensus.durable;
 
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.entity.Loss;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +21,15 @@ public record Ending(Kind kind, @Nullable Loss loss) {
         GONE,
         /** It is at fault: that counts towards setting it aside. */
         FAILED,
+        /** Its handler has thrown an error for which the process ends. */
+        FATAL,
         /** It comes again. A move, a quota or an outage is not its fault. */
         POSTPONED
     }
 
     public static final Ending SETTLED = new Ending(Kind.SETTLED, null);
     public static final Ending HANDLED = new Ending(Kind.HANDLED, null);
+    public static final Ending FATAL = new Ending(Kind.FATAL, Loss.unknown(Reason.MACHINE, "it has ended its node"));
 
     public static Ending failed(Loss loss) {
         return new Ending(Kind.FAILED, loss);

@@ -220,6 +220,9 @@ public final class EntityTable {
     private static final class Share {
         long limitBytes = Long.MAX_VALUE;
         long addedBytes;
+
+        /** Without what it replaces. */
+        long writtenBytes;
     }
 
     /** The changes of one command. */
@@ -317,7 +320,7 @@ public final class EntityTable {
                     // It keeps its name, so that it can still be cancelled or replaced.
                     set(type, key, old.resting().encode());
                 }
-                Bytes dead = new Pending(old.progress(), null, settlement.error(), old.message()).encode();
+                Bytes dead = new Pending(old.progress(), old.repetition(), settlement.error(), old.message()).encode();
                 add(type, number -> type.dead(number).concat(Bytes.of(entity.id())), dead);
             }
         }
@@ -423,7 +426,7 @@ public final class EntityTable {
         /** Makes a reminder that was set aside due, or deletes it, if it has rested since. */
         private void wake(Target entity, Pending dead, boolean retries) {
             Bytes resting = dead.resting().encode();
-            Pending due = Pending.at(dead.progress().tickMillis(), null, dead.message());
+            Pending due = Pending.at(dead.progress().tickMillis(), dead.repetition(), dead.message());
             keys.all(remindersOf(entity)).stream()
                     .filter(reminder -> reminder.value().equals(resting) && !values.containsKey(reminder.key()))
                     .findFirst()
@@ -473,7 +476,10 @@ public final class EntityTable {
             if (value.size() > Limits.VALUE_BYTES) {
                 throw CoordinationException.refused(Reason.TOO_LARGE, "a stored message has more than 1 MiB");
             }
-            shareOf(type).addedBytes += sign * (Growth.OVERHEAD_BYTES + key.size() + value.size());
+            Share share = shareOf(type);
+            long bytes = Growth.OVERHEAD_BYTES + key.size() + value.size();
+            share.addedBytes += sign * bytes;
+            share.writtenBytes += Math.max(0, sign) * bytes;
             heapBytes += sign * Growth.ofKey(key.size(), value.size(), false);
             putBytes += Math.max(0, sign) * Growth.ofKey(key.size(), value.size(), false);
         }
@@ -481,7 +487,7 @@ public final class EntityTable {
         void apply() {
             long added = 0;
             for (Map.Entry<EntityKeys, Share> each : shares.entrySet()) {
-                if (each.getValue().addedBytes > 0) {
+                if (each.getValue().addedBytes != 0) {
                     sweep(each.getKey(), each.getValue());
                 }
                 if (exceeds(each.getKey(), each.getValue())) {
@@ -507,7 +513,10 @@ public final class EntityTable {
                     && host.bytesOf(type.prefix()) + share.addedBytes > share.limitBytes;
         }
 
-        /** Ids go with later commands that add bytes: a timer would make an idle cluster write. */
+        /**
+         * Ids go with later commands that change the size: a timer would make an idle cluster
+         * write.
+         */
         private void sweep(EntityKeys type, Share share) {
             int[] swept = {0};
             keys.scan(KeyRange.prefix(type.expiries()), expiry -> {
@@ -525,11 +534,11 @@ public final class EntityTable {
         }
 
         private CoordinationException full(EntityKeys type, Share share) {
-            if (share.addedBytes > share.limitBytes) {
+            if (share.writtenBytes > share.limitBytes) {
                 // A stored message would wait for room for ever, and all behind it.
                 return CoordinationException.refused(
                         Reason.TOO_LARGE,
-                        share.addedBytes + " bytes are more than the whole quota of the entities '" + type.type()
+                        share.writtenBytes + " bytes are more than the whole quota of the entities '" + type.type()
                                 + "': raise it (withQuota)");
             }
             return CoordinationException.refused(

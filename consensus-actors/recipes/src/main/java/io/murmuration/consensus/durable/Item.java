@@ -97,8 +97,13 @@ public record Item(Bytes name, long revision, Pending value) {
             long due = nowMillis + (FIRST_PAUSE_MILLIS << before.failures());
             return with(new Pending.Progress(due, before.tickMillis(), before.failures() + 1));
         }
-        return value.repetition() == null
-                ? new Step.Settlement(name, revision, null, why.substring(0, Math.min(why.length(), ERROR_CHARS)))
-                : handled(nowMillis);
+        return losesOnlyTick()
+                ? handled(nowMillis)
+                : new Step.Settlement(name, revision, null, why.substring(0, Math.min(why.length(), ERROR_CHARS)));
+    }
+
+    /** Returns false for a repeated reminder that has ended its nodes, as each tick would. */
+    public boolean losesOnlyTick() {
+        return value.repetition() != null && !hasNoTryLeft();
     }
 }

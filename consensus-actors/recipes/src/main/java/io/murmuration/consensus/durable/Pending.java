@@ -93,7 +93,7 @@ public record Pending(Progress progress, @Nullable Repetition repetition, String
 
     /** Returns a reminder that is never due, while it is set aside. */
     Pending resting() {
-        return new Pending(new Progress(Courier.NEVER, progress.tickMillis(), 0), null, "", message);
+        return new Pending(new Progress(Courier.NEVER, progress.tickMillis(), 0), repetition, "", message);
     }
 
     long dueMillis() {

@@ -41,8 +41,8 @@ final class Bank extends PlannedCluster<DurablePlan> {
     private static final long TTL_NANOS = 2 * DurablePlan.SECOND;
     private static final long RECOVERY_NANOS = 600 * DurablePlan.SECOND;
 
-    /** Each step fits into it, and a few accounts fill it. */
-    private static final long SMALL_QUOTA_BYTES = 1_500;
+    /** Twice what a step writes beside the state. */
+    private static final long STEP_BYTES = 1_500;
 
     final Judge judge = new Judge(this);
     private final SplittableRandom random = simulation().random("bank");
@@ -181,7 +181,16 @@ final class Bank extends PlannedCluster<DurablePlan> {
     }
 
     Target target(String id) {
-        return new Target(KEYS.type(), plan().slots(), nowNanos() < quotaFullUntil ? SMALL_QUOTA_BYTES : 0, id);
+        return new Target(KEYS.type(), plan().slots(), nowNanos() < quotaFullUntil ? smallQuota() : 0, id);
+    }
+
+    /** Returns a quota that all accounts together exceed, and into which each step fits. */
+    private long smallQuota() {
+        return STEP_BYTES
+                + read(KEYS.states()).stream()
+                        .mapToLong(state -> state.value().size())
+                        .max()
+                        .orElse(0);
     }
 
     private int slotOf(String id) {

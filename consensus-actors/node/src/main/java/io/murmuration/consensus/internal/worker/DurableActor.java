@@ -28,7 +28,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.util.control.NonFatal;
 
 /** Runs the {@link DurableLife} of one entity, and the handler of the application. */
 final class DurableActor<M> extends ExtensibleBehavior<Object>
@@ -139,7 +138,10 @@ final class DurableActor<M> extends ExtensibleBehavior<Object>
         } catch (Durability.Unfit unfit) {
             return refused(Loss.dropped(Reason.UNSUPPORTED, String.valueOf(unfit.getMessage())), false);
         } catch (Throwable e) {
-            if (e instanceof Error error && !NonFatal.apply(error) && !EntityGuard.isOfMessage(error)) {
+            if (e instanceof Error error && EntityGuard.isFatal(error)) {
+                if (command.content() instanceof EntityMessage.Stored stored) {
+                    stored.end(Ending.FATAL);
+                }
                 throw error;
             }
             thrown = e;

@@ -335,8 +335,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
      * Returns whether an error may come with one message each time. Akka would end the process for
      * it, and a stored message would then end one node after the other.
      */
-    static boolean isOfMessage(Throwable thrown) {
+    private static boolean isOfMessage(Throwable thrown) {
         return thrown instanceof LinkageError || thrown instanceof StackOverflowError;
+    }
+
+    static boolean isFatal(Throwable thrown) {
+        return thrown instanceof Error && !NonFatal.apply(thrown) && !isOfMessage(thrown);
     }
 
     private boolean take(Delivery<EntityMessage> delivery) {
@@ -359,6 +363,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
         } catch (Throwable e) {
             Loss loss = run.busy().wasInterrupted() ? INTERRUPTED : Loss.unknown(Reason.MACHINE, Packing.describe(e));
             boolean comesAgain = stored != null;
+            if (stored != null && isFatal(e)) {
+                stored.end(Ending.FATAL);
+            }
             handled(loss, false);
             if (comesAgain && isOfMessage(e)) {
                 throw new IllegalStateException("a reminder or a stored message has failed", e);

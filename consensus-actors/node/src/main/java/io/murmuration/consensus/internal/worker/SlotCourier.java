@@ -88,9 +88,6 @@ final class SlotCourier implements Courier.Effects {
 
     /** The slot stops. What it has not begun stays in the store for the next run. */
     void close() {
-        if (!isClosed) {
-            courier.stop();
-        }
         isClosed = true;
         follower.close();
     }
@@ -98,6 +95,7 @@ final class SlotCourier implements Courier.Effects {
     /** Its actors have ended. */
     void ended() {
         close();
+        courier.stop();
         run.region.dropWaiting(run, STOPPED);
     }
 
@@ -226,16 +224,24 @@ final class SlotCourier implements Courier.Effects {
     private CompletableFuture<Ending> endingOf(String id) {
         CompletableFuture<Ending> ending = new CompletableFuture<>();
         CompletionStage<Ending> stage = ending;
-        stage.thenAccept(how -> later(now -> courier.delivered(id, how, now)));
+        stage.thenAccept(how -> {
+            if (how.kind() == Ending.Kind.FATAL) {
+                // Akka then stops the node in good order, which may have closed this courier.
+                owner.execute(() -> courier.convict(id));
+            }
+            later(now -> courier.delivered(id, how, now));
+        });
         return ending;
     }
 
     @Override
     public void gaveUp(String id, Item item, String why) {
-        boolean isTick = item.value().repetition() != null;
         run.region
                 .reports()
-                .setAside(id, item.describe() + " has failed " + Item.MAX_FAILURES + " times: " + why, isTick);
+                .setAside(
+                        id,
+                        item.describe() + " has failed " + Item.MAX_FAILURES + " times: " + why,
+                        item.losesOnlyTick());
     }
 
     @Override
