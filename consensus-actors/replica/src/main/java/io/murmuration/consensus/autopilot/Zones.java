@@ -64,6 +64,6 @@ final class Zones {
     }
 
     static String shown(String zone) {
-        return zone.isEmpty() ? "the members without a zone" : "zone " + zone;
+        return zone.isEmpty() ? "the zone without a name" : "zone " + zone;
     }
 }

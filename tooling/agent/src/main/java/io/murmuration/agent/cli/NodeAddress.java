@@ -1,6 +1,7 @@
 package io.murmuration.agent.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.management.internal.node.RunDirectory;
 import io.murmuration.management.internal.node.RunFile;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -164,23 +166,38 @@ final class NodeAddress {
                 : find(directories(environment), name);
     }
 
-    /** Returns the first node that answers, if it has all the others as members. */
+    /**
+     * Returns the first node that answers, if it has all the others as members, and these have one
+     * store. Nodes with a port for consensus come first.
+     */
     static Optional<RunFile> ofOneCluster(List<RunFile> running, Function<RunFile, JsonNode> members) {
-        for (RunFile run : running) {
+        List<RunFile> preferred = new ArrayList<>(running);
+        preferred.sort(Comparator.comparing(run -> run.raft().isEmpty()));
+        for (RunFile run : preferred) {
             try {
-                Set<List<String>> known = new HashSet<>();
-                members.apply(run)
-                        .path("members")
-                        .forEach(each -> known.add(List.of(
-                                each.path("name").asText(), each.path("address").asText())));
-                return Optional.of(run)
-                        .filter(any ->
-                                running.stream().allMatch(each -> known.contains(List.of(each.name(), each.gossip()))));
+                return isOneCluster(running, members.apply(run).path("members")) ? Optional.of(run) : Optional.empty();
             } catch (CommandFailure silent) {
                 // The next one may answer.
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean isOneCluster(List<RunFile> running, JsonNode members) {
+        Set<List<String>> missing = new HashSet<>();
+        running.forEach(run -> missing.add(List.of(run.name(), run.gossip())));
+        Set<Long> stores = new HashSet<>();
+        for (JsonNode member : members) {
+            String advertised =
+                    member.path("endpoints").path(NodeAdvertisement.ENDPOINT).asText();
+            if (missing.remove(List.of(
+                            member.path("name").asText(), member.path("address").asText()))
+                    && !advertised.isEmpty()) {
+                stores.add(NodeAdvertisement.parse(advertised).clusterId());
+            }
+        }
+        stores.remove(0L);
+        return missing.isEmpty() && stores.size() <= 1;
     }
 
     private List<RunDirectory> directories(Map<String, String> environment) {

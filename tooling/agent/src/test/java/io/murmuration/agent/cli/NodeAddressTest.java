@@ -63,6 +63,23 @@ class NodeAddressTest {
     }
 
     @Test
+    void aNodeWithTheStoreIsPreferredAndTwoStoresAreNoCluster() {
+        RunFile voter = new RunFile("beta", 2, "http://127.0.0.1:7181", "", "", "h:1", "");
+        ObjectNode view = JsonNodeFactory.instance.objectNode();
+        ObjectNode alpha = view.withArray("members").addObject().put("name", "alpha");
+        view.withArray("members")
+                .addObject()
+                .put("name", "beta")
+                .putObject("endpoints")
+                .put("raft", "1;i;v;1;b;1;h:1");
+        assertThat(NodeAddress.ofOneCluster(List.of(ALPHA, voter), run -> view)).contains(voter);
+
+        alpha.putObject("endpoints").put("raft", "1;i;v;1;a;1;h:2");
+
+        assertThat(NodeAddress.ofOneCluster(List.of(ALPHA, voter), run -> view)).isEmpty();
+    }
+
+    @Test
     void theEnvironmentMayNameTheNode() {
         assertThat(new NodeAddress().find(Map.of("MURMURATION_NODE", "http://127.0.0.1:7180")))
                 .hasToString("http://127.0.0.1:7180");

@@ -94,6 +94,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                     Describe,
                     Retire,
                     AutopilotSays,
+                    BackupProblem,
                     Observe,
                     Freeze,
                     Inspect,
@@ -180,6 +181,9 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     /** The latest report of the autopilot, for the status. */
     record AutopilotSays(AutopilotReport report) implements Command {}
 
+    /** Why the last backup has failed; empty if it has not. All nodes see it among the warnings. */
+    record BackupProblem(String why) implements Command {}
+
     enum Wake implements Command {
         TICK,
         TURN,
@@ -259,6 +263,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     private long readNanos;
 
     private long heartbeatNanos;
+    private AutopilotReport autopilot = AutopilotReport.NONE;
+    private String backupProblem = "";
     private long lookedNanos;
     private boolean logWaits;
     /** Whether the log knows its disk: until then, a write on this thread might take seconds. */
@@ -385,7 +391,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
                 .onMessage(Obey.class, this::onObey)
                 .onMessage(Permitted.class, permitted -> wantTurn())
                 .onMessage(Observe.class, this::onObserve)
-                .onMessage(AutopilotSays.class, this::onAutopilotSays)
+                .onMessage(AutopilotSays.class, says -> report(says.report(), backupProblem))
+                .onMessage(BackupProblem.class, problem -> report(autopilot, problem.why()))
                 .onSignal(PostStop.class, signal -> onPostStop())
                 .build();
     }
@@ -655,8 +662,15 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         return this;
     }
 
-    private Behavior<Command> onAutopilotSays(AutopilotSays says) {
-        replica.autopilotSays(says.report());
+    private Behavior<Command> report(AutopilotReport report, String problem) {
+        autopilot = report;
+        backupProblem = problem;
+        List<String> warnings = new ArrayList<>(report.warnings());
+        if (!problem.isEmpty()) {
+            warnings.add("the last backup has failed: " + problem);
+        }
+        replica.autopilotSays(
+                new AutopilotReport(report.wanted(), report.paused(), report.word(), report.lastStep(), warnings));
         return this;
     }
 

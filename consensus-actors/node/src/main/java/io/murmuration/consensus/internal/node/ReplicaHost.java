@@ -376,8 +376,10 @@ final class ReplicaHost {
             publish.accept(autopilotEvent.event());
         } else if (command instanceof ReplicaHostCommand.SavedBackup saved) {
             count(saved.event());
+            noteBackupProblem(saved.event().problem());
             publish.accept(saved.event());
         } else if (command instanceof ReplicaHostCommand.BackupIsCurrent) {
+            noteBackupProblem("");
             counted = new CoordinationStats.Backups(
                     counted.written(), counted.failed(), Instant.ofEpochMilli(System.currentTimeMillis()));
         } else if (command instanceof ReplicaStopped gone) {
@@ -428,6 +430,13 @@ final class ReplicaHost {
         failed &= each.replicated != null;
         if (!failed && replicas.values().stream().noneMatch(any -> any.diskFull)) {
             publish.accept(new CoordinationEvent.Joined(clusterId, replicaId));
+        }
+    }
+
+    private void noteBackupProblem(String why) {
+        HostedReplica store = replicas.get(GroupId.of(Coordination.STORE));
+        if (store != null) {
+            store.actor.tell(new RaftActor.BackupProblem(why));
         }
     }
 
@@ -586,6 +595,7 @@ final class ReplicaHost {
             LOG.warn("the store fills up: used={} limit={}", fills.takenBytes(), fills.limitBytes());
         }
         if (event instanceof GroupEvent.LeaderChanged changed) {
+            noteBackupProblem("");
             each.leader = changed;
             if (whenStopped != null && changed.role() != Role.LEADER) {
                 context.stop(each.actor);

@@ -27,6 +27,10 @@ final class ConsoleFeed {
     private static final long EACH_MILLIS = 1_000;
     private static final long FRESH_NANOS = Duration.ofMillis(500).toNanos();
 
+    /** The views that a node without a store has nothing for. */
+    private static final List<String> OF_STORE =
+            List.of("replicas", "locks", "elections", "entities", "jobs", "numbers", "services", "config", "keys");
+
     private final ManagedNode node;
     private final RaftRoutes raft;
     private final CopyOnWriteArrayList<EventStream> streams = new CopyOnWriteArrayList<>();
@@ -135,7 +139,9 @@ final class ConsoleFeed {
     private ObjectNode parts(MembershipView view, @Nullable ObjectNode group, Headline cluster) {
         ObjectNode parts = troubles.parts();
         parts.putObject("members").put("count", view.live().size()).put("warns", Headline.missesMembers(view));
-        if (group != null) {
+        if (group == null) {
+            OF_STORE.forEach(name -> parts.putObject(name).put("used", false));
+        } else {
             JsonNode replicas = group.path("replicas");
             boolean isSilent = replicas.findValues("answers").stream().anyMatch(each -> !each.asBoolean());
             parts.putObject("replicas").put("count", replicas.size()).put("warns", isSilent || cluster.isBad());

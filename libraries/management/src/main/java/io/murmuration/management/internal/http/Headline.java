@@ -48,9 +48,10 @@ record Headline(String state, String text, List<String> advice) {
             return new Headline(usual.state(), usual.text(), advice);
         }
         advice.add(0, "Mend the arbiter: " + problem + ".");
-        return usual.state().equals(OK)
-                ? new Headline(WARN, "The arbiter does not work.", advice)
-                : new Headline(usual.state(), usual.text(), advice);
+        // Without its arbiter, the store may have paused.
+        return usual.isBad()
+                ? new Headline(BAD, usual.text(), advice)
+                : new Headline(WARN, "The arbiter does not work.", advice);
     }
 
     private static Headline ofCluster(MembershipView view, @Nullable JsonNode group) {
@@ -81,12 +82,12 @@ record Headline(String state, String text, List<String> advice) {
         List<String> advice = new ArrayList<>(store == null ? List.of() : store.advice());
         if (!dead.isEmpty()) {
             String names = listed(dead);
-            String each = dead.size() == 1 ? names : "NAME";
-            String seat = hasReplica(group, dead) ? "murmuration raft remove " + each + ", and " : "";
-            advice.add(
+            advice.addAll(
                     0,
-                    "Start " + names + " again. If it is gone for good: " + seat + "murmuration members --remove "
-                            + each);
+                    dead.stream()
+                            .limit(MOST_NAMES)
+                            .map(name -> restart(name, group))
+                            .toList());
             return new Headline(
                     WARN, names + (dead.size() == 1 ? " has" : " have") + " failed. " + rest(store), advice);
         }
@@ -96,6 +97,17 @@ record Headline(String state, String text, List<String> advice) {
         }
         if (store != null && store.state().equals(WARN)) {
             return store;
+        }
+        String other = view.live().stream()
+                .filter(member -> group == null && NodeAdvertisement.of(member).isPresent())
+                .map(Member::name)
+                .findFirst()
+                .orElse(null);
+        if (other != null) {
+            return new Headline(
+                    WARN,
+                    "The members are well. This node takes no part in the store, and cannot judge it.",
+                    List.of("Ask one that does: murmuration status --node " + StuckWork.word(other)));
         }
         int alive = named(view, MemberState.ALIVE).size();
         return new Headline(OK, "All is well: " + count(alive, "member") + ". " + rest(store), advice);
@@ -150,13 +162,22 @@ record Headline(String state, String text, List<String> advice) {
                         ? ""
                         : " There " + (troubles.size() == 2 ? "is " : "are ")
                                 + count(troubles.size() - 1, "more problem") + ".");
+        if (troubles.stream().anyMatch(trouble -> trouble.text().equals(StuckWork.NO_ANSWER))) {
+            return new Headline(BAD, StuckWork.NO_ANSWER, all);
+        }
         return new Headline(WARN, state.equals(OK) ? first : text.strip() + " " + first, all);
     }
 
-    private static boolean hasReplica(@Nullable JsonNode group, List<String> nodes) {
+    private static String restart(String node, @Nullable JsonNode group) {
+        String seat = hasReplica(group, node) ? "murmuration raft remove " + StuckWork.word(node) + ", and " : "";
+        return "Start " + node + " again. If it is gone for good: " + seat + "murmuration members --remove "
+                + StuckWork.word(node);
+    }
+
+    private static boolean hasReplica(@Nullable JsonNode group, String node) {
         if (group != null) {
             for (JsonNode replica : group.path("replicas")) {
-                if (nodes.contains(replica.path("node").asText())) {
+                if (node.equals(replica.path("node").asText())) {
                     return true;
                 }
             }
@@ -200,7 +221,9 @@ record Headline(String state, String text, List<String> advice) {
         if (answering < majority || !hasLeader) {
             return withoutMajority(view, silent, majority + " of " + voters + " voters", works);
         }
-        int spare = answering - majority;
+        boolean hasArbiterVote =
+                voters == 2 && group.path("autopilot").path("word").asText().contains("and an arbiter");
+        int spare = answering - majority + (hasArbiterVote ? 1 : 0);
         List<String> warnings = warnings(group, view, silent);
         String text = voters == 1
                 ? "The store has one voter: with three, it can lose one."

@@ -2,12 +2,15 @@ package io.murmuration.management.internal.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.EntityStats;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.durable.EntityKeys;
 import io.murmuration.consensus.internal.topic.TopicList;
 import io.murmuration.consensus.job.JobHistory;
@@ -41,6 +44,11 @@ final class StuckWork {
     private static final List<Trouble> UNKNOWN = List.of(
             new Trouble("Slots, jobs, subscribers and services are not checked yet.", "The store has not answered."));
 
+    static final String NO_ANSWER = "The store does not answer this node.";
+
+    /** Above this share of a limit, the store counts as full. */
+    private static final double FULL = 0.95;
+
     private static final long LEAST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** A look is followed by a pause of so many times its length, up to a minute. */
@@ -62,7 +70,7 @@ final class StuckWork {
     private static final long MISSED_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** The view of the console for each kind of trouble. */
-    private static final List<String> VIEWS = List.of("entities", "services", "topics", "jobs", "elections");
+    private static final List<String> VIEWS = List.of("entities", "services", "topics", "jobs", "elections", "keys");
 
     private static final int MOST_SERVICES = 10_000;
 
@@ -121,6 +129,7 @@ final class StuckWork {
             addRefusals(store, kinds.get(0));
             addJobs(store, kinds.get(3));
             addSingletons(store, kinds.get(4));
+            addFullness(store, kinds.get(5));
             ObjectNode used = PartsInUse.of(store, types, services.size());
             for (int i = 0; i < VIEWS.size(); i++) {
                 used.withObjectProperty(VIEWS.get(i)).put("warns", !kinds.get(i).isEmpty());
@@ -135,6 +144,8 @@ final class StuckWork {
             leastNanos = Math.min(2 * leastNanos, System.nanoTime() - began);
             nextNanos =
                     System.nanoTime() + Math.min(LEAST_PAUSE_NANOS + PAUSE_FACTOR * leastNanos, 60 * LEAST_PAUSE_NANOS);
+        } catch (CoordinationException e) {
+            known = List.of(new Trouble(NO_ANSWER, String.valueOf(e.getMessage())));
         } catch (IOException | InterruptedException | RuntimeException e) {
             known = List.of(new Trouble(
                     "Slots, jobs, subscribers and services cannot be checked.", String.valueOf(e.getMessage())));
@@ -171,6 +182,21 @@ final class StuckWork {
         }
         unplaced = now;
         return mayMove;
+    }
+
+    /** Only a node with a replica knows the limit of the heap. */
+    private static void addFullness(ClusterStore store, List<Trouble> found) throws InterruptedException {
+        StoreStatus status = StoreRoutes.await(store.status());
+        CoordinationStats stats =
+                store.coordination().stats().toCompletableFuture().join();
+        if (status.liveBytes() > FULL * status.quotaBytes()
+                || stats.replicas().stream()
+                        .map(CoordinationStats.Replica::usage)
+                        .anyMatch(usage -> usage.limitBytes() > 0 && usage.takenBytes() > FULL * usage.limitBytes())) {
+            found.add(new Trouble(
+                    "The store is full, or nearly so.",
+                    "Delete keys, or give the nodes more heap and quota. See what it holds: murmuration kv status"));
+        }
     }
 
     private static void addSingletons(ClusterStore store, List<Trouble> found)
@@ -266,7 +292,7 @@ final class StuckWork {
                 + String.join(" ", Stream.of(names).map(StuckWork::word).toList());
     }
 
-    private static String word(String name) {
+    static String word(String name) {
         return name.matches("[\\w./:@][\\w./:@-]*") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
 

@@ -117,6 +117,35 @@ class HeadlineTest {
     }
 
     @Test
+    void aNodeWithoutTheStoreOfItsClusterCannotSayThatAllIsWell() {
+        Member voter = new Member(
+                goneForGood("beta").id(),
+                1,
+                MemberState.ALIVE,
+                goneForGood("beta").attributes());
+
+        assertThat(Headline.of(StubNode.view(1, member(0, 'a'), voter), null).advice())
+                .containsExactly("Ask one that does: murmuration status --node beta");
+    }
+
+    @Test
+    void twoVotersWithAnArbiterCanLoseOne() throws JsonProcessingException {
+        ObjectNode group = (ObjectNode) group("yy", "alpha");
+        group.putObject("autopilot").put("word", "2 voters and an arbiter, 1 may fail");
+
+        assertThat(Headline.of(StubNode.view(1, member(0, 'a'), member(1, 'a')), group)
+                        .text())
+                .isEqualTo("All is well: 2 members. The store can lose 1 voter.");
+    }
+
+    @Test
+    void aStoreThatAnswersNoReadIsNotSaidToWork() {
+        assertThat(new Headline("warn", "The store works.", List.of())
+                        .with(List.of(new StuckWork.Trouble(StuckWork.NO_ANSWER, "why"))))
+                .isEqualTo(new Headline("bad", StuckWork.NO_ANSWER, List.of("why")));
+    }
+
+    @Test
     void troubleOfAnotherNodeIsAWarningWhereTheStoreWorks() throws JsonProcessingException {
         ObjectNode group = (ObjectNode) group("yyy", "alpha");
         group.put("quorum", true).put("waiting", "beta belongs to another cluster");
