@@ -135,6 +135,7 @@ class MonitoringTest {
             }
         }
         exported.add("murmuration_certificate_end_timestamp_seconds"); // of nodes with keys
+        exported.add("murmuration_arbiter_works"); // of nodes with an arbiter
         Set<String> used = new TreeSet<>();
         Matcher names = Pattern.compile("\\bmurmuration_\\w+")
                 .matcher(Files.readString(RULES) + Files.readString(DEPLOY.resolve("grafana/murmuration.json")));
