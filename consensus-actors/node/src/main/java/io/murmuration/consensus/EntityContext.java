@@ -1,6 +1,7 @@
 package io.murmuration.consensus;
 
 import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.MissedTicks;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
