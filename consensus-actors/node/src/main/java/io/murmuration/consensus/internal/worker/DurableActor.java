@@ -7,9 +7,7 @@ import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.Effect;
-import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.DurableLife;
 import io.murmuration.consensus.durable.Ending;
@@ -31,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the {@link DurableLife} of one entity, and the handler of the application. */
 final class DurableActor<M> extends ExtensibleBehavior<Object>
-        implements EntityContext, DurableLife.Effects<Delivery<EntityMessage>> {
+        implements LifeContext, DurableLife.Effects<Delivery<EntityMessage>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(DurableActor.class);
 
@@ -190,32 +188,12 @@ final class DurableActor<M> extends ExtensibleBehavior<Object>
     }
 
     @Override
-    public String id() {
-        return entity.id();
+    public SlotRun run() {
+        return run;
     }
 
     @Override
-    public long token() {
-        return run.leadership.epoch();
-    }
-
-    @Override
-    public boolean isValid() {
-        return run.leadership.isValid();
-    }
-
-    @Override
-    public Compare guard() {
-        return run.leadership.guard();
-    }
-
-    @Override
-    public void passivate() {
-        region.passivate(run, entity, this);
-    }
-
-    @Override
-    public CompletionStage<Void> keepAlive() {
-        return run.keepAlive(this);
+    public Entity<EntityMessage, ActorRef<Object>> entity() {
+        return entity;
     }
 }

@@ -10,8 +10,6 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.internal.BehaviorImpl.FailedBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import io.murmuration.consensus.EntityContext;
-import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.Ending;
@@ -36,7 +34,7 @@ import scala.util.control.NonFatal;
  * <p>It catches what the behavior throws: Akka would keep that exception for as long as the host
  * lives, since the host watches with a message of its own.
  */
-final class EntityGuard extends BehaviorInterceptor<Object, Object> implements EntityContext, Origin {
+final class EntityGuard extends BehaviorInterceptor<Object, Object> implements LifeContext, Origin {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntityGuard.class);
     private static final Loss INTERRUPTED =
@@ -107,28 +105,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     }
 
     @Override
-    public String id() {
-        return entity.id();
-    }
-
-    @Override
-    public long token() {
-        return run.leadership.epoch();
-    }
-
-    @Override
-    public boolean isValid() {
-        return run.leadership.isValid();
-    }
-
-    @Override
-    public Compare guard() {
-        return run.leadership.guard();
-    }
-
-    @Override
-    public void passivate() {
-        run.region.passivate(run, entity, this);
+    public Entity<EntityMessage, ActorRef<Object>> entity() {
+        return entity;
     }
 
     @Override
@@ -144,11 +122,6 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements E
     @Override
     public CompletionStage<Void> forget(String name) {
         return run.region.store().change(this, new EffectPart.Forget(name));
-    }
-
-    @Override
-    public CompletionStage<Void> keepAlive() {
-        return run.keepAlive(this);
     }
 
     @Override
