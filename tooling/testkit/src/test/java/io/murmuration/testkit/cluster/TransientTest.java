@@ -411,6 +411,29 @@ class TransientTest {
     }
 
     @Test
+    void backupsThatAreMissingStopTheFoundingUntilTheyAreBack(@TempDir Path away) throws IOException {
+        try (Platform platform = withBackups("expect = 1")) {
+            platform.start(1);
+            put(platform, "kept");
+            platform.stop(platform.running);
+            List<Path> backups = files(".backup");
+            for (Path each : backups) {
+                Files.move(each, away.resolve(each.getFileName()));
+            }
+
+            Instance next = platform.launch(1, "").get(0);
+            platform.pass(A_WHILE);
+            assertThat(next.joined).isNotDone();
+            assertThat(next.waiting).contains("is missing, and there is no other");
+
+            for (Path each : backups) {
+                Files.move(away.resolve(each.getFileName()), each);
+            }
+            assertThat(read(platform)).isEqualTo("kept");
+        }
+    }
+
+    @Test
     void afterACrashOfAllTheBackupOfTheLastMinuteCounts() {
         try (Platform platform = withBackups("")) {
             platform.start(3);

@@ -61,7 +61,7 @@ public final class BackupFolder implements BackupPlace {
 
     /**
      * Writes a backup to a temporary file, reads it back, renames it, and deletes the oldest
-     * backups beyond those to keep.
+     * backups beyond those to keep. Its name is the last in order, also if a clock was ahead before.
      *
      * @return its file
      */
@@ -71,7 +71,11 @@ public final class BackupFolder implements BackupPlace {
         for (Path left : files(TEMPORARY)) {
             Files.delete(left);
         }
-        String name = begin + TIME.format(backup.head().taken());
+        Instant taken = backup.head().taken();
+        String name = begin
+                + TIME.format(newest().map(last -> last.plusMillis(1))
+                        .filter(taken::isBefore)
+                        .orElse(taken));
         Path temporary = folder.resolve(name + TEMPORARY);
         try {
             writeChecked(backup, temporary, bytes -> {});

@@ -164,6 +164,18 @@ class TransientBackupsTest {
     }
 
     @Test
+    void theBackupsOfNodesWithVolumesReplaceThoseOfAClockThatWasAhead() throws IOException {
+        BackupFolder backups = new BackupFolder(folder, 1, 2);
+        backups.save(backup(1, 9_000));
+        backups.save(backup(2, 9_001));
+
+        Path third = Path.of(backups.save(backup(3, 0)));
+        Path fourth = Path.of(backups.save(backup(4, 1)));
+
+        assertThat(files()).containsExactly(name(third), name(fourth));
+    }
+
+    @Test
     void aDamagedBestBackupIsAnErrorAlthoughAnOlderOneIsWhole() throws IOException {
         save(shop(9), backup(5, 0));
         Path best = save(shop(9), backup(6, 1));
