@@ -45,7 +45,7 @@ public final class RealDisk implements Disk {
             + "|(hs_err|replay)_pid\\d+\\.log|java_pid\\d+\\.hprof|core(\\.\\d+)?");
 
     private final Path directory;
-    private @Nullable LockFile lock;
+    private volatile @Nullable LockFile lock;
 
     /** Uses an existing directory. */
     public RealDisk(Path directory) {
@@ -84,6 +84,7 @@ public final class RealDisk implements Disk {
     @Override
     public File create(String name, long sizeBytes) throws IOException {
         Path path = directory.resolve(name);
+        requireHeld();
         Files.deleteIfExists(path);
         RealFile file = new RealFile(path, new RandomAccessFile(path.toFile(), "rw"));
         try {
@@ -109,12 +110,14 @@ public final class RealDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
+        requireHeld();
         Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
         // Callers sync the directory, once for several changes.
     }
 
     @Override
     public void delete(String name) throws IOException {
+        requireHeld();
         Files.delete(directory.resolve(name));
     }
 
@@ -185,7 +188,14 @@ public final class RealDisk implements Disk {
         }
     }
 
-    static final class RealFile implements File {
+    private void requireHeld() throws IOException {
+        LockFile held = lock;
+        if (held != null) {
+            held.requireHeld();
+        }
+    }
+
+    final class RealFile implements File {
 
         private final Path path;
         private final RandomAccessFile file;
@@ -245,6 +255,7 @@ public final class RealDisk implements Disk {
         }
 
         private void write(long position, byte[] array, int offset, int length) throws IOException {
+            requireHeld();
             if (unsyncedBytes >= SYNC_BYTES) {
                 force();
             }
@@ -262,6 +273,7 @@ public final class RealDisk implements Disk {
 
         @Override
         public void writeDurably(long position, ByteBuffer bytes) throws IOException {
+            requireHeld();
             FileChannel channel = durable;
             if (channel == null) {
                 channel = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
@@ -275,6 +287,7 @@ public final class RealDisk implements Disk {
 
         @Override
         public void truncate(long sizeBytes) throws IOException {
+            requireHeld();
             synchronized (file) {
                 file.setLength(sizeBytes);
             }

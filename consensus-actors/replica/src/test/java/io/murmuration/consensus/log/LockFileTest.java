@@ -1,15 +1,20 @@
 package io.murmuration.consensus.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,17 +52,65 @@ class LockFileTest {
         }
     }
 
-    @Test
-    @Tag("process")
-    void aProcessThatHasReadItsLockFileHoldsTheLockUntilItEnds() throws IOException, InterruptedException {
-        Path copy = Files.createDirectory(folder.resolve("copy"));
-        Process holder = new ProcessBuilder(
+    private Process holder(String... before) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(before);
+        builder.command()
+                .addAll(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         Holder.class.getName(),
-                        folder.toString())
-                .start();
+                        folder.toString()));
+        return builder.start();
+    }
+
+    @Test
+    @Tag("process")
+    void aProcessInAnotherContainerThatHasReadItsLockFileStillHoldsTheLock() throws Exception {
+        Process holder = holder("env", "unshare", "--pid", "--fork", "--mount-proc");
+        try {
+            int answer = holder.getInputStream().read();
+            assumeTrue(answer >= 0, "this user cannot make a namespace for pids");
+            assertThat(answer).isEqualTo(1);
+
+            assertThat(isFree(folder)).isFalse();
+        } finally {
+            holder.descendants().forEach(ProcessHandle::destroyForcibly);
+            holder.waitFor();
+        }
+
+        try (RealDisk next = new RealDisk(folder)) {
+            assertThat(next.lock(LOCK)).isTrue();
+            assertThat(next.holdAs(8)).isEqualTo(7);
+        }
+    }
+
+    @Test
+    @Tag("real-time")
+    @Timeout(60)
+    void aHolderThatFindsTheNoteOfAnotherWritesNoMore() throws IOException {
+        String note = "\npid 1\nin another container\n";
+        try (RealDisk disk = new RealDisk(folder);
+                Disk.File file = disk.create("log", 1)) {
+            assertThat(disk.lock(LOCK)).isTrue();
+            Files.writeString(folder.resolve(LOCK), note);
+
+            assertThatThrownBy(() -> {
+                        while (!Thread.interrupted()) {
+                            file.writeDurably(0, ByteBuffer.allocate(1));
+                        }
+                    })
+                    .hasMessageContaining("another process has taken");
+            assertThatThrownBy(() -> disk.delete("log")).hasMessageContaining("another process has taken");
+        }
+        assertThat(folder.resolve(LOCK)).hasContent(note);
+    }
+
+    @Test
+    @Tag("process")
+    void aProcessThatHasReadItsLockFileHoldsTheLockUntilItEnds() throws IOException, InterruptedException {
+        Path copy = Files.createDirectory(folder.resolve("copy"));
+        Process holder = holder();
         try {
             assertThat(holder.getInputStream().read()).isEqualTo(1);
             Files.copy(folder.resolve(LOCK), copy.resolve(LOCK));
