@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * compares all keys again, so compaction, a restore and a node that died in a batch need no care of
  * their own.
  *
+ * <p>A site that returns from an old image of its disk keeps its id, and gives its revisions to
+ * other changes. Only the lost connection shows that, so an attempt ends after each one.
+ *
  * <p>Thread-safe: the client threads of both clusters call it.
  */
 final class Pull {
@@ -46,6 +49,8 @@ final class Pull {
 
     /** For a page of keys, and for watches that do not move although the site answers. */
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private static final String SILENT = "the site answers, but sends no changes";
 
     /** How often it looks whether changes still have to wait. */
     private static final Duration LOOK = Duration.ofMillis(250);
@@ -85,6 +90,10 @@ final class Pull {
     /** Whether all is read and the watches have caught up, so that no key goes back. */
     private boolean isLoaded;
 
+    /** Whether a connection was lost since the attempt has begun to read. */
+    private boolean isBroken;
+
+    private @Nullable WatchHandle sentinel;
     private boolean writing;
     private boolean looksAgain;
 
@@ -104,13 +113,49 @@ final class Pull {
         then(far(Spellings.ranges(link, source.kv())), found -> {
             ranges = found;
             passed = new long[found.size()];
-            then(mark(), mark -> {
+            // Unlike a watch, the first mark fails soon if the site does not answer.
+            then(mark().thenCompose(answered -> watchConnection()).thenCompose(watched -> mark()), mark -> {
                 reached = mark;
                 follow();
                 readSite();
             });
         });
         return ended;
+    }
+
+    /** Completes when every later loss of the connection will be noticed. */
+    private CompletionStage<Void> watchConnection() {
+        CompletableFuture<Void> open = new CompletableFuture<>();
+        WatchSpec spec = WatchSpec.of(KeyRange.single(ranges.get(0).from()));
+        step(() -> sentinel = source.kv()
+                .get()
+                .watchUnbroken(
+                        spec,
+                        event -> step(() -> {
+                            if (event instanceof WatchEvent.Changed || event instanceof WatchEvent.Progress) {
+                                open.complete(null);
+                            } else if (!open.completeExceptionally(failureOf(event))) {
+                                // If a right has ended, the other watches name that reason first.
+                                isBroken = true;
+                                home.kv().timing().after(LOOK, () -> step(this::endIfBroken));
+                            }
+                        })));
+        home.kv().timing().after(PATIENCE, () -> open.completeExceptionally(new IllegalStateException(SILENT)));
+        return open;
+    }
+
+    /** The first round is written anyway, or a line that breaks often would never give a copy. */
+    private void endIfBroken() {
+        if (isBroken && hasWorked) {
+            throw new IllegalStateException("the connection to " + link.site() + " was lost for a while");
+        }
+    }
+
+    private IllegalStateException failureOf(WatchEvent last) {
+        return new IllegalStateException(
+                last instanceof WatchEvent.Ended end
+                        ? "at " + link.site() + ": " + end.why()
+                        : "the site has compacted changes that the copy lacks");
     }
 
     /** Returns whether it has made the copy equal to the site. */
@@ -126,6 +171,9 @@ final class Pull {
     synchronized void stop() {
         ended.complete(null);
         watches.forEach(WatchHandle::close);
+        if (sentinel != null) {
+            sentinel.close();
+        }
     }
 
     private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
@@ -283,10 +331,7 @@ final class Pull {
         } else if (event instanceof WatchEvent.Progress progress) {
             passed[place] = progress.revision();
         } else {
-            throw new IllegalStateException(
-                    event instanceof WatchEvent.Ended end
-                            ? "at " + link.site() + ": " + end.why()
-                            : "the site has compacted changes that the copy lacks");
+            throw failureOf(event);
         }
         if (awaited != null && passed[place] < awaited.revision()) {
             movedNanos = now();
@@ -313,7 +358,7 @@ final class Pull {
             movedNanos = now;
             watches.forEach(watch -> watch.requestProgress(mark.revision()));
         } else if (now - movedNanos > PATIENCE.toNanos()) {
-            throw new IllegalStateException("the site answers, but sends no changes");
+            throw new IllegalStateException(SILENT);
         }
         write();
         home.kv().timing().after(link.beat(), () -> step(this::beat));
@@ -379,6 +424,7 @@ final class Pull {
                     } else if (failure == null && isLast) {
                         hasWorked = true;
                         writing = false;
+                        endIfBroken();
                         write();
                     } else {
                         writeRound(after);

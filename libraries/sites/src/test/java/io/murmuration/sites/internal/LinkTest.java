@@ -437,18 +437,46 @@ class LinkTest {
     }
 
     @Test
+    void aSiteThatHasPassedItsFormerRevisionIsReadAgainAfterALostConnection() {
+        more = "murmuration.sites.west.services = []";
+        west.await(kv(west).put("prices/lost", "v"));
+        // No connection breaks in the test kit. The end of a right ends the second request, the
+        // watch of the connection, in the same way.
+        Coordination root = west.node(1).coordination();
+        west.await(root.users().allow("all", List.of(new Permission(KeyRange.ALL, true, false))));
+        west.await(root.users().grant("east", "all"));
+        AtomicInteger requests = new AtomicInteger();
+        asked = far -> requests.incrementAndGet() == 2 ? root.as(Caller.user("east", "")) : far;
+        linkAll();
+        try (Cluster old = Cluster.start(new ClusterSettings(1, 3, ""))) {
+            for (int i = 0; i < 30; i++) {
+                old.await(kv(old).put("prices/tea", "other"));
+            }
+            Coordination image = any(old).coordination();
+            asked = far -> image;
+            west.await(root.users().revoke("east", "all"));
+            Duration lost = east.time().elapsed();
+            await("the other history", () -> {
+                old.time().advance(Duration.ofMillis(100));
+                return keys(east, "/_sites/west/prices/").equals(Map.of("tea", "other"));
+            });
+            assertThat(east.time().elapsed().minus(lost)).isLessThan(Duration.ofSeconds(10));
+        }
+    }
+
+    @Test
     void aSiteIsCopiedAlthoughItCompactsWhileItIsRead() {
         more = "murmuration.sites.west.services = []";
         west.await(kv(west).put("prices/gone", "v"));
         west.await(kv(west).put("prices/stays", "v"));
         west.faults().isolate(west.node(2));
         west.leader();
-        // From its third request on, the link is as slow as the node that is cut off.
+        // From its fifth request on, the link is as slow as the node that is cut off.
         AtomicInteger requests = new AtomicInteger();
         Coordination slow = west.node(2).coordination();
-        asked = far -> requests.incrementAndGet() < 3 ? far : slow;
+        asked = far -> requests.incrementAndGet() < 5 ? far : slow;
         east.nodes().forEach(this::link);
-        await("the slow request", () -> requests.get() >= 3);
+        await("the slow request", () -> requests.get() >= 5);
 
         west.await(kv(west).delete("prices/gone"));
         west.await(kv(west).put("prices/tea", "1"));

@@ -126,7 +126,10 @@ public final class SessionRequests {
         groupClient
                 .client()
                 .accept(new ClientActor.Watch(
-                        groupClient.group(), WatchSpec.of(range).from(fromRevision), handle, true));
+                        groupClient.group(),
+                        WatchSpec.of(range).from(fromRevision),
+                        handle,
+                        ClientActor.Watch.Kind.AT_LEADER));
     }
 
     public void unwatch() {

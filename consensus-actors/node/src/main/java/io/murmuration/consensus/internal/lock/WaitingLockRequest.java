@@ -109,7 +109,9 @@ public abstract class WaitingLockRequest implements LockAcquisition.Effects {
         WatchHandle handle =
                 new WatchHandle(groupClient.group(), groupClient.client(), event -> run(() -> hear(event)));
         watch = handle;
-        groupClient.client().accept(new ClientActor.Watch(groupClient.group(), spec, handle, true));
+        groupClient
+                .client()
+                .accept(new ClientActor.Watch(groupClient.group(), spec, handle, ClientActor.Watch.Kind.AT_LEADER));
     }
 
     private void hear(WatchEvent event) {
