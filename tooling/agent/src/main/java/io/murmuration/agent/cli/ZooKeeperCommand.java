@@ -144,6 +144,8 @@ final class ZooKeeperCommand implements Runnable {
                             .put("zxid", zxid),
                     json -> List.of("imported " + done.znodes() + " znodes, which take " + done.bytes()
                             + " bytes of the store; new zxids are above " + zxid));
+            note("containers and znodes with a TTL, if the source has any, are plain znodes here, which nothing"
+                    + " deletes: ZooKeeper does not tell its clients which they are");
             return ExitCode.OK;
         }
 

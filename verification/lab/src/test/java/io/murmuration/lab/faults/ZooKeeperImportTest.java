@@ -80,6 +80,7 @@ class ZooKeeperImportTest {
         Result done = importAs("admin", "--from", from, "--digest-file", file);
 
         assertThat(done.out()).as(done.err()).startsWith("imported 1208 znodes");
+        assertThat(done.err()).contains("containers and znodes with a TTL");
         assertThat(tree("target")).isEqualTo(tree("source")).hasSize(2 * 1209);
         assertThat(importAs("admin", "--from", from).err()).contains("has znodes (1205)");
         aChrootBecomesTheRootAndKeepsItsQuotas();
