@@ -54,8 +54,7 @@ final class HandlerProgram {
         environment.put("MURMURATION_SENDER", KvText.shown(message, "sender"));
         environment.put("MURMURATION_LAMPORT_TIME", message.path("lamport_time").asText());
         try (Watchdog watchdog = Watchdog.start()) {
-            watchdog.mark(environment);
-            Process process = builder.start();
+            Process process = watchdog.run(builder);
             Thread hook = new Thread(() -> PlainProgram.stop(process));
             Runtime.getRuntime().addShutdownHook(hook);
             try {

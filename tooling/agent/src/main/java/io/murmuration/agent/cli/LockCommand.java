@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The same goes for --ttl while the lease cannot be renewed, so the command ends",
             "before another can get the lock. If this process is killed, its command is",
-            "killed on Linux only: elsewhere it may still run when another has the lock.",
+            "killed too, with its child processes.",
             "",
             "Exit code: that of the command; 1 if the lock was not acquired in time, or was",
             "lost while the command ran, which is then killed; 4 if no majority of the",

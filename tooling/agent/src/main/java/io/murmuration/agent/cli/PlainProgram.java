@@ -25,8 +25,7 @@ final class PlainProgram {
         ProgramLease.restoreLocale(builder.environment());
         client.tell(builder.environment());
         try (Watchdog watchdog = Watchdog.start()) {
-            watchdog.mark(builder.environment());
-            Process process = builder.start();
+            Process process = watchdog.run(builder);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 beforeStop.run();
                 stop(process);

@@ -236,8 +236,7 @@ final class ProgramLease implements AutoCloseable {
         restoreLocale(builder.environment());
         client.tell(builder.environment());
         try (Watchdog watchdog = Watchdog.start()) {
-            watchdog.mark(builder.environment());
-            Process process = builder.start();
+            Process process = watchdog.run(builder);
             running = process;
             if (lost) {
                 stop(true);

@@ -3,11 +3,7 @@ package io.murmuration.agent.cli;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Kills a program and its child processes when this process dies without stopping them, as after
@@ -15,74 +11,99 @@ import org.jspecify.annotations.Nullable;
  * when another process acquires the lock.
  *
  * <p>It is a shell that waits for the end of its input, which the kernel closes when this process
- * ends. It finds the program by an environment variable, so it can be started before the program.
- * It needs {@code /proc}, so on systems other than Linux it does nothing.
+ * ends. It gets the id of the program, and finds its children with the {@code ps} of POSIX. Linux
+ * also shows in {@code /proc} which processes have a mark in their environment. That finds those
+ * whose parent has ended, and a program whose id has not been sent yet. A system without a shell,
+ * such as Windows, runs {@link JavaWatchdog} instead.
  */
 final class Watchdog implements AutoCloseable {
 
     private static final String VARIABLE = "MURMURATION_PROGRAM";
 
+    /** A process is stopped before its children are listed, so that it starts no further one. */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
+            proc=$1 program= ended=
             read -r mark || exit 0
-            read -r ended && exit 0
+            read -r program && read -r ended
+            [ "$program" = ended ] || [ "$ended" = ended ] && exit 0
+            children() {
+              ps -A -o pid= -o ppid= | while read -r pid parent; do
+                [ "$parent" = "$1" ] && echo "$pid"
+              done
+            }
+            end() {
+              kill -s STOP "$1" || return
+              for child in $(children "$1"); do end "$child"; done
+              kill -s KILL "$1"
+            }
+            [ -n "$program" ] && end "$program"
             quiet=0 rounds=0
-            while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
+            while [ -r "$proc/self/environ" ] && [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
               quiet=$((quiet + 1)) rounds=$((rounds + 1))
-              for environ in $(grep -lsF "$mark" /proc/[0-9]*/environ); do
-                pid=${environ#/proc/}
+              for environ in $(grep -lsF "$mark" "$proc"/[0-9]*/environ); do
+                pid=${environ#"$proc"/}
                 kill -9 "${pid%/environ}" && quiet=0
               done
               sleep 0.1
             done
             """;
 
-    private final String mark;
-    private final @Nullable Process shell;
+    private final String mark = UUID.randomUUID().toString();
+    private final Process guard;
 
-    private Watchdog(String mark, @Nullable Process shell) {
-        this.mark = mark;
-        this.shell = shell;
+    private Watchdog(Process guard) {
+        this.guard = guard;
     }
 
-    static Watchdog start() {
-        String mark = VARIABLE + "=" + UUID.randomUUID();
-        if (!Files.isReadable(Path.of("/proc/self/environ"))) {
-            return new Watchdog(mark, null);
-        }
+    static Watchdog start() throws IOException {
+        return start("/bin/sh", "/proc");
+    }
+
+    /** @param proc the folder in which the system shows its processes, if it does */
+    static Watchdog start(String shell, String proc) throws IOException {
         try {
-            Process shell = new ProcessBuilder("/bin/sh", "-c", SCRIPT)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            Watchdog watchdog = new Watchdog(mark, shell);
-            watchdog.write(mark);
-            return watchdog;
+            return start(new ProcessBuilder(shell, "-c", SCRIPT, "watchdog", proc));
         } catch (IOException noShell) {
-            return new Watchdog(mark, null);
+            return start(JavaWatchdog.command());
         }
     }
 
-    /** Marks the program that will be started with this environment. */
-    void mark(Map<String, String> environment) {
-        environment.put(VARIABLE, mark.substring(VARIABLE.length() + 1));
+    private static Watchdog start(ProcessBuilder guard) throws IOException {
+        Watchdog watchdog = new Watchdog(guard.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start());
+        watchdog.write(VARIABLE + "=" + watchdog.mark);
+        return watchdog;
+    }
+
+    /** Starts the one program that it guards. */
+    Process run(ProcessBuilder program) throws IOException {
+        program.environment().put(VARIABLE, mark);
+        Process process = program.start();
+        try {
+            write(Long.toString(process.pid()));
+        } catch (IOException e) {
+            JavaWatchdog.kill(process.toHandle());
+            throw new IOException("the process that guards it has ended", e);
+        }
+        return process;
     }
 
     private void write(String line) throws IOException {
-        if (shell != null) {
-            OutputStream input = shell.getOutputStream();
-            input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
-            input.flush();
-        }
+        OutputStream input = guard.getOutputStream();
+        input.write(line.getBytes(StandardCharsets.UTF_8));
+        input.write('\n');
+        input.flush();
     }
 
-    /** Tells the shell that the program has ended. */
+    /** Tells the guard that the program has ended. */
     @Override
     public void close() {
         try {
             write("ended");
         } catch (IOException gone) {
-            // The shell was killed. There is nothing left for it to do.
+            // The guard was killed. There is nothing left for it to do.
         }
     }
 }

@@ -11,18 +11,19 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("process")
 class WatchdogTest {
 
-    /** Runs a program as the commands do, and prints its process id. */
+    /** Runs a program as the commands do, with this shell and this folder for /proc. */
     static final class Holder {
         public static void main(String[] arguments) throws IOException, InterruptedException {
-            try (Watchdog watchdog = Watchdog.start()) {
-                ProcessBuilder program = new ProcessBuilder(arguments);
-                watchdog.mark(program.environment());
-                Process process = program.start();
-                System.out.println(process.pid());
+            try (Watchdog watchdog = Watchdog.start(arguments[0], arguments[1])) {
+                ProcessBuilder program = new ProcessBuilder(List.of(arguments).subList(2, arguments.length));
+                Process process = watchdog.run(program);
+                System.out.println(process.inputReader().readLine());
                 process.waitFor();
             }
         }
@@ -41,27 +42,54 @@ class WatchdogTest {
         return holder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 
-    @Test
-    void theProgramOfAKilledCommandIsKilled() throws Exception {
-        Process holder = holder("sh", "-c", "sleep 600; true");
-        ProcessHandle program = ProcessHandle.of(
-                        Long.parseLong(holder.inputReader().readLine()))
-                .orElseThrow();
+    private static ProcessHandle printedBy(Process holder) throws IOException {
+        return ProcessHandle.of(Long.parseLong(holder.inputReader().readLine())).orElseThrow();
+    }
 
-        holder.destroyForcibly();
+    private static void assertKilledWith(Process holder, ProcessHandle process) throws Exception {
+        try {
+            holder.destroyForcibly();
+            process.onExit().get(60, TimeUnit.SECONDS);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
 
-        program.onExit().get(60, TimeUnit.SECONDS);
-        assertThat(program.isAlive()).isFalse();
+    /** As on Linux, on another Unix, and on Windows. */
+    @ParameterizedTest
+    @CsvSource({"/bin/sh, /proc", "/bin/sh, /none", "/none, /none"})
+    void theProgramOfAKilledCommandIsKilledWithItsChildren(String shell, String proc) throws Exception {
+        Process holder = holder(shell, proc, "env", "-i", "/bin/sh", "-c", "(sleep 600 & echo $!; wait); sleep 600");
+        ProcessHandle grandchild = printedBy(holder);
+        ProcessHandle program =
+                grandchild.parent().flatMap(ProcessHandle::parent).orElseThrow();
+
+        assertKilledWith(holder, grandchild);
+        assertKilledWith(holder, program);
     }
 
     @Test
-    void backgroundProcessesSurviveANormalEndOfTheCommand() throws Exception {
-        Process holder = holder("sh", "-c", "sleep 600 >/dev/null 2>&1 & echo $! >&2");
-        List<ProcessHandle> shells = holder.children().toList();
-        assertThat(holder.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        for (ProcessHandle shell : shells) {
-            shell.onExit().get(60, TimeUnit.SECONDS);
+    void onLinuxAProcessWhoseParentHasEndedIsKilledToo() throws Exception {
+        Process holder = holder("/bin/sh", "/proc", "sh", "-c", "echo $(sleep 600 >/dev/null & echo $!); sleep 600");
+
+        assertKilledWith(holder, printedBy(holder));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/bin/sh", "/none"})
+    void backgroundProcessesSurviveANormalEndOfTheCommand(String shell) throws Exception {
+        Process holder = holder(shell, "/proc", "sh", "-c", "sleep 600 >/dev/null 2>&1 & echo $!");
+        ProcessHandle background = printedBy(holder);
+        try {
+            List<ProcessHandle> guards = holder.children().toList();
+            assertThat(holder.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            for (ProcessHandle guard : guards) {
+                guard.onExit().get(60, TimeUnit.SECONDS);
+            }
+            assertThat(holder.exitValue()).isZero();
+            assertThat(background.isAlive()).isTrue();
+        } finally {
+            background.destroyForcibly();
         }
-        assertThat(holder.exitValue()).isZero();
     }
 }
