@@ -90,17 +90,37 @@ public final class Datacenters implements AutoCloseable {
 
     /** Returns the linked site that a request asks for, of which it reads nothing. */
     public CompletionStage<String> siteOf(Request request) {
-        return siteOf(request, (named, copied) -> false);
+        return isHere(request)
+                ? CompletableFuture.completedStage("")
+                : stateOf(request, (named, copied) -> false).thenApply(SiteState::site);
     }
 
     /**
      * Returns the linked site that a request asks for; empty for this site. It fails while the copy
-     * lacks what is wanted, as clients would take that for deleted. Ask again after a wait.
+     * lacks what is wanted, as clients would take that for deleted. It also fails if the copy is
+     * older than the request allows. Ask again after a wait.
      */
     public CompletionStage<String> siteOf(Request request, SiteScope.Wanted wanted) {
         if (isHere(request)) {
             return CompletableFuture.completedStage("");
         }
+        return stateOf(request, wanted).thenApply(state -> {
+            Refusal.require(
+                    !request.has("consistent"),
+                    state.site() + " is a copy here, which may lag: leave out ?consistent, or ask that site");
+            long now = wallMillis.getAsLong();
+            if (!state.isFresh(now) && (!request.has("stale") || request.has("max_stale"))) {
+                throw new Refusal(
+                        500,
+                        "No path to datacenter: the copy of " + state.site() + " is "
+                                + state.age(now).toSeconds()
+                                + " s old: see `murmuration sites`, or allow that with ?stale");
+            }
+            return state.site();
+        });
+    }
+
+    private CompletionStage<SiteState> stateOf(Request request, SiteScope.Wanted wanted) {
         String site = asked(request);
         return links.ready().thenApply(read -> {
             SiteState state = states.get(site);
@@ -114,7 +134,7 @@ public final class Datacenters implements AutoCloseable {
                         500,
                         "No path to datacenter: the copy of " + site + " is not complete: see `murmuration sites`");
             }
-            return site;
+            return state;
         });
     }
 

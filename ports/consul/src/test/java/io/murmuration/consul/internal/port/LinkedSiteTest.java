@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.membership.Surroundings;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
@@ -24,8 +25,16 @@ import org.junit.jupiter.api.Test;
 class LinkedSiteTest {
 
     private static void copy(Cluster cluster, boolean complete) {
-        SiteState state =
-                new SiteState("west", "", complete, 0, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
+        copy(cluster, complete, now(cluster));
+    }
+
+    private static long now(Cluster cluster) {
+        return Surroundings.of(cluster.node(1).system()).wallMicros().getAsLong() / 1_000;
+    }
+
+    private static void copy(Cluster cluster, boolean complete, long currentMillis) {
+        SiteState state = new SiteState(
+                "west", "", complete, currentMillis, Duration.ofHours(1), 0, 0, 0, 0, "", null, SiteScope.NOTHING);
         cluster.await(cluster.node(1)
                 .coordination()
                 .kv()
@@ -39,12 +48,29 @@ class LinkedSiteTest {
     void theHeadersShowThatACopyIsTooOld() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(1))) {
             TestPort port = new TestPort(cluster, cluster.node(1));
-            copy(cluster, true);
+            copy(cluster, true, 0);
 
-            for (String path : List.of("kv/apps/?recurse", "catalog/services?stale")) {
+            for (String path : List.of("kv/apps/?recurse&stale", "catalog/services?stale")) {
                 assertThat(port.call("GET", path + "&dc=west", "").headers())
                         .containsEntry("X-Consul-KnownLeader", "false");
                 assertThat(port.call("GET", path, "").headers()).containsEntry("X-Consul-KnownLeader", "true");
+            }
+        }
+    }
+
+    @Test
+    void aCopyAnswersOnlyRequestsThatAllowItsAge() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(1))) {
+            TestPort port = new TestPort(cluster, cluster.node(1));
+            for (String path : List.of("kv/apps/a", "health/service/web", "catalog/services")) {
+                Function<String, Integer> status =
+                        mode -> port.get(path + "?dc=west" + mode).status();
+                List<String> modes = List.of("", "&stale", "&stale&max_stale=5s", "&consistent");
+
+                copy(cluster, true);
+                assertThat(modes).map(status).as(path).containsExactly(200, 200, 200, 400);
+                copy(cluster, true, 0);
+                assertThat(modes).map(status).as(path).containsExactly(500, 200, 500, 400);
             }
         }
     }
@@ -71,7 +97,8 @@ class LinkedSiteTest {
             TestPort port = new TestPort(cluster, cluster.node(1));
             SiteScope copied = new SiteScope(Set.of("web"), Set.of("apps/"));
             SiteScope awaited = new SiteScope(Set.of("search"), Set.of("more/a"));
-            SiteState state = new SiteState("west", "", true, 0, Duration.ofHours(1), 0, 0, 0, 0, "", copied, awaited);
+            SiteState state =
+                    new SiteState("west", "", true, now(cluster), Duration.ofHours(1), 0, 0, 0, 0, "", copied, awaited);
             cluster.await(cluster.node(1)
                     .coordination()
                     .kv()
