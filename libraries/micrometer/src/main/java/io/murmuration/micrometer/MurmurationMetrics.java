@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * so that the same alerts and dashboards fit. In other registries, histograms are timers with the
  * number and the sum of their values.
  *
- * <p>Reading a meter never waits for the node. The values are read in the background every 2 s,
- * until nobody has looked at them for 10 minutes. A gauge that could not be read for 30 s is NaN.
+ * <p>Reading a meter never waits for the node. The values are read in the background every 2 s.
+ * A gauge that could not be read for 30 s is NaN.
  *
  * <p>The meters are removed by {@link #close} or when the actor system ends. Thread-safe.
  */
@@ -82,7 +82,7 @@ public final class MurmurationMetrics implements MeterBinder, AutoCloseable {
             }
             bound.put(registry, new Meters(registry, Meters.in(registry), this::reading));
         }
-        refresher.look();
+        refresher.start();
     }
 
     private synchronized void update(List<Metric> metrics) {
@@ -124,12 +124,12 @@ public final class MurmurationMetrics implements MeterBinder, AutoCloseable {
 
     private Export histogramsOf(MeterRegistry registry) {
         return isPrometheus(registry.getClass())
-                ? PrometheusHistograms.in(registry, this::reading, refresher::look)
+                ? PrometheusHistograms.in(registry, this::reading)
                 : new Meters(registry, Meters.in(registry), this::reading);
     }
 
     private Reading reading(Figure first) {
-        return new Reading(first, refresher::look, timing);
+        return new Reading(first, timing);
     }
 
     /** Does not load the class, which the application need not have. */

@@ -31,20 +31,18 @@ final class PrometheusHistograms implements Export, MultiCollector {
     private final List<Measurement> nothing = new ArrayList<>();
 
     private final PrometheusMeterRegistry registry;
-    private final Runnable look;
     private final Meters meters;
     private volatile MetricSnapshots newest = new MetricSnapshots();
 
-    private PrometheusHistograms(PrometheusMeterRegistry registry, Function<Figure, Reading> readings, Runnable look) {
+    private PrometheusHistograms(PrometheusMeterRegistry registry, Function<Figure, Reading> readings) {
         this.registry = registry;
-        this.look = look;
         meters = new Meters(registry, this::register, readings);
     }
 
     /** Adds histograms to a registry, which has to be one for Prometheus. */
-    static Export in(Object registry, Function<Figure, Reading> readings, Runnable look) {
+    static Export in(Object registry, Function<Figure, Reading> readings) {
         PrometheusMeterRegistry prometheus = (PrometheusMeterRegistry) registry;
-        PrometheusHistograms histograms = new PrometheusHistograms(prometheus, readings, look);
+        PrometheusHistograms histograms = new PrometheusHistograms(prometheus, readings);
         prometheus.getPrometheusRegistry().register(histograms);
         return histograms;
     }
@@ -98,7 +96,6 @@ final class PrometheusHistograms implements Export, MultiCollector {
 
     @Override
     public MetricSnapshots collect() {
-        look.run();
         return newest;
     }
 

@@ -9,14 +9,11 @@ final class Reading {
     /** The age at which a gauge has no value any more. */
     static final Duration OLD = Duration.ofSeconds(30);
 
-    private final Runnable look;
     private final Timing timing;
     private volatile Figure figure;
     private volatile long nanos;
 
-    /** @param look called with each look at the value */
-    Reading(Figure first, Runnable look, Timing timing) {
-        this.look = look;
+    Reading(Figure first, Timing timing) {
         this.timing = timing;
         this.figure = first;
         this.nanos = timing.nowNanos();
@@ -33,19 +30,16 @@ final class Reading {
 
     /** Returns the value of a gauge; NaN if it is old. */
     double current() {
-        look.run();
         return timing.nowNanos() - nanos > OLD.toNanos() ? Double.NaN : figure.value();
     }
 
     /** Returns the value of a counter, or the sum of a histogram, neither of which ever falls. */
     double total() {
-        look.run();
         return figure.value();
     }
 
     /** Returns the number of values in a histogram. */
     long count() {
-        look.run();
         return figure.count();
     }
 }

@@ -14,16 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads metrics again and again while somebody looks at them. One reading follows another, so a
- * node that does not answer has one request to answer. Thread-safe.
+ * Reads metrics again and again. One reading follows another, so a node that does not answer has
+ * one request to answer. Thread-safe.
  */
 final class Refresher {
 
     /** Between two readings. */
     static final Duration PAUSE = Duration.ofSeconds(2);
-
-    /** Longer than the interval of most registries that send their values. */
-    static final Duration UNSEEN = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
 
@@ -31,7 +28,6 @@ final class Refresher {
     private final Consumer<List<Metric>> to;
     private final Timing timing;
     private final AtomicBoolean reading = new AtomicBoolean();
-    private volatile long seenNanos;
     private volatile boolean closed;
     private volatile String problem = "";
 
@@ -41,16 +37,15 @@ final class Refresher {
         this.timing = timing;
     }
 
-    /** Says that somebody looks at the metrics now. Does not wait for anything. */
-    void look() {
-        seenNanos = timing.nowNanos();
+    /** Starts, unless it has started. Does not wait for anything. */
+    void start() {
         if (!closed && reading.compareAndSet(false, true)) {
             read();
         }
     }
 
     private void read() {
-        // A source that throws fails the stage, not who looks.
+        // A source that throws fails the stage, not who starts it.
         CompletableFuture.completedStage(source).thenCompose(Supplier::get).whenComplete((metrics, failure) -> {
             note(failure == null ? show(metrics) : failure);
             timing.after(PAUSE, this::next);
@@ -76,9 +71,7 @@ final class Refresher {
     }
 
     private void next() {
-        if (closed || timing.nowNanos() - seenNanos > UNSEEN.toNanos()) {
-            reading.set(false);
-        } else {
+        if (!closed) {
             read();
         }
     }

@@ -239,7 +239,7 @@ class MurmurationMetricsTest {
     }
 
     @Test
-    void theNodeIsReadWhileSomebodyLooks() {
+    void theFirstScrapeAfterAnHourHasThePresentValues() {
         metrics.bindTo(prometheus);
         tell(running("a"));
         readings = 0;
@@ -248,17 +248,14 @@ class MurmurationMetricsTest {
         timing.pass(Duration.ofSeconds(20));
         assertThat(readings).isEqualTo(10);
 
-        timing.pass(Refresher.UNSEEN);
-        readings = 0;
         timing.pass(Duration.ofHours(1));
-        assertThat(readings).isZero();
+        tell(running("b"), syncs("store"));
+        assertThat(prometheus.scrape()).contains("{worker=\"b\"} 7", "{group=\"store\"} 2");
 
-        assertThat(prometheus.scrape()).contains("{worker=\"a\"} 7");
-        assertThat(readings).isEqualTo(1);
-
+        readings = 0;
         metrics.close();
         prometheus.scrape();
         timing.pass(Duration.ofMinutes(1));
-        assertThat(readings).isEqualTo(1);
+        assertThat(readings).isZero();
     }
 }
