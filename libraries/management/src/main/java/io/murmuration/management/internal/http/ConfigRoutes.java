@@ -96,8 +96,8 @@ final class ConfigRoutes {
         return query.isBare("prefix") ? Optional.of("") : query.text("prefix");
     }
 
-    /** Has always ignored parameters. */
     static Answer publish(ClusterStore store, Request request) throws IOException, InterruptedException {
+        request.refuseConditions();
         Config config = store.config();
         Publication publication = ConfigJson.publication(WrittenJson.read("the body", request.body()), config.keeps());
         List<KeyRange> documents = publication.edits().stream()

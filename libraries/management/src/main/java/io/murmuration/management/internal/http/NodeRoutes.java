@@ -53,6 +53,7 @@ final class NodeRoutes {
     }
 
     Answer tags(Request request) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        request.refuseConditions();
         byte[] body = request.exchange().getRequestBody().readNBytes(MOST_BODY_BYTES + 1);
         if (body.length > MOST_BODY_BYTES) {
             return Answer.error(413, "the body has more than " + MOST_BODY_BYTES + " bytes");
@@ -82,6 +83,7 @@ final class NodeRoutes {
 
     /** The node leaves when the response has been sent. */
     Answer leave(Request request) {
+        request.refuseConditions();
         return Answer.json(202, object().put("leaving", node.view().self()));
     }
 

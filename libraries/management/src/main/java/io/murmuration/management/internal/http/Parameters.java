@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -21,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * parameter is not ignored.
  */
 class Parameters {
+
+    /** The beginnings of names that ask for a condition, a dry run or a limited life. */
+    private static final List<String> CONDITIONS =
+            List.of("if", "cas", "expect", "prev", "version", "revision", "dry", "check", "validate", "lease", "ttl");
 
     private final TreeMap<String, List<String>> values = new TreeMap<>();
     private final TreeSet<String> known = new TreeSet<>();
@@ -215,6 +220,19 @@ class Parameters {
         }
         Bytes last = after.get();
         return descending ? new KeyRange(whole.from(), last) : Pages.behind(whole, last);
+    }
+
+    /**
+     * For a write that takes no parameters, and to which clients of earlier releases may send any:
+     * refuses those without which it would do more than was asked.
+     */
+    void refuseConditions() {
+        for (String each : values.keySet()) {
+            if (CONDITIONS.stream().anyMatch(each.toLowerCase(Locale.ROOT)::startsWith)) {
+                throw new IllegalArgumentException(
+                        "there is no parameter '" + each + "' here; this request takes none, and has changed nothing");
+            }
+        }
     }
 
     /** Refuses all parameters that were not read before. */

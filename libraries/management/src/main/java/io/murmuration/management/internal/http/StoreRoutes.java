@@ -134,12 +134,13 @@ final class StoreRoutes {
         return Answer.json(200, object().put("deleted", await(store.kv().deleteCounters(prefix))));
     }
 
-    /** Has always ignored parameters; so has {@link #commit}. */
+    /** Ignores parameters. */
     static Answer status(ClusterStore store, Parameters query) throws InterruptedException {
         return Answer.json(200, StoreJson.status(await(store.status())));
     }
 
     static Answer commit(ClusterStore store, Request request) throws IOException, InterruptedException {
+        request.refuseConditions();
         Txn txn = TxnJson.read(WrittenJson.read("the transaction", request.body()));
         return Answer.json(200, StoreJson.txn(await(store.commit(txn))));
     }

@@ -77,6 +77,13 @@ class ConfigRoutesTest {
     }
 
     @Test
+    void aConditionAmongTheParametersOfAPublicationIsRefused() throws IOException {
+        ask(400, "POST", "/config?if_version=7", "{\"edits\":[{\"name\":\"guarded\",\"content\":\"b\"}]}");
+
+        assertThat(plain(ask(200, "GET", "/config?name=guarded", ""))).doesNotContain("content");
+    }
+
+    @Test
     void aPublicationHasNeverLookedAtParametersAndIgnoresThem() throws IOException {
         ask(200, "POST", "/config?_=1", "{\"edits\":[{\"name\":\"any\",\"content\":\"b\"}]}");
     }

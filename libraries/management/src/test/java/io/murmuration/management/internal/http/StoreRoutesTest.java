@@ -246,6 +246,19 @@ class StoreRoutesTest {
         assertThat(ask(200, method, path + "?_=1", body)).isEqualTo(ask(200, method, path, body));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "POST, /kv/txn?if_revision=3, '{\"then\":[{\"delete\":{\"key\":\"a\"}}]}'",
+        "POST, /kv/txn?dryRun=All, '{\"then\":[{\"delete\":{\"key\":\"a\"}}]}'",
+        "PUT, /tags?dry_run, {}",
+        "POST, /leave?dry-run, ''"
+    })
+    void aWriteIsNotMadeWithoutAConditionThatItsParametersAskFor(String method, String path, String body)
+            throws IOException {
+        assertThat(ask(400, method, path, body).path("error").asText()).contains("there is no parameter");
+        assertThat(store.asked).isEmpty();
+    }
+
     @Test
     void aLargeBodyIsRefused() throws IOException {
         JsonNode answer = ask(400, "PUT", "/kv?key=a", " ".repeat(Request.MOST_BODY_BYTES + 1));
