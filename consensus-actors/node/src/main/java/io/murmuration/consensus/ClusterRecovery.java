@@ -5,6 +5,7 @@ import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.node.GroupLogs;
 import io.murmuration.consensus.log.LogException;
@@ -15,6 +16,7 @@ import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.QuietTimes;
+import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.Ready.StorageAppend;
@@ -25,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +73,21 @@ public final class ClusterRecovery {
     private final GroupLogs logs;
     private final NewCluster cluster;
 
-    private ClusterRecovery(NodeDirectory directory, NewCluster cluster) {
+    private final @Nullable LatestBackup backup;
+
+    /** The groups of which the backup has more than the directory. */
+    private final Set<String> ofBackup = new TreeSet<>();
+
+    /**
+     * The result of a recovery at a running node.
+     *
+     * @param ofBackup the groups that continue from the backup
+     */
+    @InternalApi
+    public record Continued(Recovered recovered, List<String> ofBackup) {}
+
+    private ClusterRecovery(NodeDirectory directory, NewCluster cluster, @Nullable LatestBackup backup) {
+        this.backup = backup;
         this.directory = directory;
         this.cluster = cluster;
         logs = new GroupLogs(directory, LogSettings.DEFAULT);
@@ -90,7 +108,8 @@ public final class ClusterRecovery {
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
         directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
-        return recover(directory, new NewCluster(directory::successorDisk), GroupReplay::address, QuietTimes.LEAST);
+        return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), null)
+                .recover(GroupReplay::address, QuietTimes.LEAST);
     }
 
     /**
@@ -99,11 +118,24 @@ public final class ClusterRecovery {
      */
     @InternalApi
     public static Recovered recover(NodeDirectory directory, long clusterId, ReplicaAddress node, QuietTimes quiet) {
-        return directory.whileOpen(() -> recover(
-                directory,
-                new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT),
-                (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()),
-                quiet));
+        return recover(directory, clusterId, node, quiet, null).recovered();
+    }
+
+    /** Does the same, but takes each group from the backup if that has more of it than its log. */
+    @InternalApi
+    public static Continued recover(
+            NodeDirectory directory,
+            long clusterId,
+            ReplicaAddress node,
+            QuietTimes quiet,
+            @Nullable LatestBackup backup) {
+        return directory.whileOpen(() -> {
+            ClusterRecovery recovery = new ClusterRecovery(
+                    directory, new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT), backup);
+            Recovered done = recovery.recover(
+                    (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()), quiet);
+            return new Continued(done, List.copyOf(recovery.ofBackup));
+        });
     }
 
     /** Finds the address of a replica; null if it has none. */
@@ -112,11 +144,10 @@ public final class ClusterRecovery {
         ReplicaAddress of(GroupReplay replay, long replica);
     }
 
-    private static Recovered recover(
-            NodeDirectory directory, NewCluster cluster, Addresses addresses, QuietTimes quiet) {
+    private Recovered recover(Addresses addresses, QuietTimes quiet) {
         if (directory.standing() instanceof Standing.Initialised former) {
             try {
-                return new ClusterRecovery(directory, cluster).recover(former, addresses, quiet);
+                return recover(former, addresses, quiet);
             } catch (LogException e) {
                 directory.giveUpSuccessor();
                 throw e;
@@ -142,11 +173,10 @@ public final class ClusterRecovery {
         long lastIndex;
         long committed;
         try (SegmentedLog log = logs.open(Coordination.STORE, identity)) {
-            replay.read(log, meta -> log.snapshots().open(meta).chunks());
-            term = log.hardState().term();
             lastIndex = log.lastIndex();
             lastTerm = log.term(lastIndex);
             committed = log.hardState().commit();
+            term = Math.max(log.hardState().term(), readStore(log, replay));
         }
         ReplicaAddress self = addresses.of(replay, former.replicaId());
         if (self == null) {
@@ -159,12 +189,7 @@ public final class ClusterRecovery {
                 replay.addresses().stream().map(ReplicaAddress::node).sorted().toList();
         long newestRevision = store.revision();
         long revision = cluster.takeStore(replay, store, self, term, quiet);
-        List<String> groups = new ArrayList<>();
-        for (String group : directory.groups()) {
-            if (!group.equals(Coordination.STORE) && logs.exists(group) && copyGroup(group, former.clusterId(), self)) {
-                groups.add(group);
-            }
-        }
+        List<String> groups = takeGroups(former.clusterId(), self);
         return new Recovered(
                 former.clusterId(),
                 cluster.id(),
@@ -179,6 +204,46 @@ public final class ClusterRecovery {
                 directory.replace(cluster.id(), self.replica()));
     }
 
+    private boolean prefersBackup(String group, SegmentedLog log) {
+        return backup != null && backup.isAhead(group, log.term(log.lastIndex()), log.lastIndex());
+    }
+
+    /** Returns the term of the backup if the store comes from there, and else 0. */
+    private long readStore(SegmentedLog log, GroupReplay replay) {
+        if (backup == null || !prefersBackup(Coordination.STORE, log)) {
+            replay.read(log, meta -> log.snapshots().open(meta).chunks());
+            return 0;
+        }
+        ofBackup.add(Coordination.STORE);
+        backup.read((group, content) -> {
+            if (group.name().equals(Coordination.STORE)) {
+                replay.read(content, group.index(), group.term());
+            }
+        });
+        return backup.store().term();
+    }
+
+    /** Creates the logs of the groups of applications, and returns their names. */
+    private List<String> takeGroups(long formerCluster, ReplicaAddress self) {
+        List<String> groups = new ArrayList<>();
+        for (String group : directory.groups()) {
+            if (!group.equals(Coordination.STORE) && logs.exists(group) && copyGroup(group, formerCluster, self)) {
+                groups.add(group);
+            }
+        }
+        if (backup != null) {
+            backup.read((group, content) -> {
+                if (!group.name().equals(Coordination.STORE) && !groups.contains(group.name())) {
+                    SnapshotMeta meta = new SnapshotMeta(group.index(), group.term(), Configuration.EMPTY);
+                    cluster.takeGroup(group.name(), self, meta, content).close();
+                    groups.add(group.name());
+                    ofBackup.add(group.name());
+                }
+            });
+        }
+        return groups;
+    }
+
     /**
      * Copies the log of an application's group. Only the application can apply its entries, so they
      * are copied as they are.
@@ -188,7 +253,7 @@ public final class ClusterRecovery {
         ReplicaAddress self = new ReplicaAddress(replica, node.node(), node.endpoint(), node.level());
         try (SegmentedLog former = logs.open(group, new ReplicaIdentity(formerCluster, replica))) {
             SnapshotMeta snapshot = former.snapshot();
-            if (snapshot == null) {
+            if (snapshot == null || prefersBackup(group, former)) {
                 return false;
             }
             Chunks content = former.snapshots().open(snapshot).chunks();

@@ -7,6 +7,9 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self the name of that node
  * @param instances ordered by name, including those that are dead or have left
+ * @param clients the addresses of the live members with {@code role = client}
  */
-public record Fleet(String self, List<Instance> instances) {
+public record Fleet(String self, List<Instance> instances, List<Address> clients) {
 
     /** The tag of a member that names its failure zone: a rack, a data centre, a cloud zone. */
     public static final String ZONE_TAG = "zone";
@@ -56,6 +60,12 @@ public record Fleet(String self, List<Instance> instances) {
 
     public Fleet {
         instances = List.copyOf(instances);
+        clients = List.copyOf(clients);
+    }
+
+    /** Creates a fleet without clients. */
+    public Fleet(String self, List<Instance> instances) {
+        this(self, instances, List.of());
     }
 
     public static Fleet of(MembershipView view) {
@@ -65,6 +75,7 @@ public record Fleet(String self, List<Instance> instances) {
     /** Returns the fleet of another view. Only members that differ from these are parsed. */
     public Fleet next(MembershipView view) {
         List<Instance> next = new ArrayList<>(instances.size() + 1);
+        List<Address> ofClients = new ArrayList<>();
         int at = 0;
         for (Member member : view.members()) {
             while (at < instances.size() && instances.get(at).name().compareTo(member.name()) < 0) {
@@ -72,11 +83,13 @@ public record Fleet(String self, List<Instance> instances) {
             }
             if (at < instances.size() && instances.get(at).member().equals(member)) {
                 next.add(instances.get(at++));
+            } else if (member.isLive() && Part.CLIENT.isOf(member)) {
+                ofClients.add(member.address());
             } else {
                 NodeAdvertisement.of(member).ifPresent(said -> next.add(new Instance(member, said)));
             }
         }
-        return new Fleet(view.self(), next);
+        return new Fleet(view.self(), next, ofClients);
     }
 
     public static String zoneOf(Member member) {
@@ -110,6 +123,23 @@ public record Fleet(String self, List<Instance> instances) {
                 .filter(each -> each.member().isLive()
                         && seeds.stream().anyMatch(each.member().address()::isSameAs))
                 .toList();
+    }
+
+    /** Returns the seeds at which no live member has said what part it takes in consensus. */
+    SortedSet<Address> silent(List<Address> seeds) {
+        TreeSet<Address> silent = new TreeSet<>(seeds);
+        Stream.concat(
+                        instances.stream()
+                                .map(Instance::member)
+                                .filter(Member::isLive)
+                                .map(Member::address),
+                        clients.stream())
+                .forEach(answered -> {
+                    if (!silent.remove(answered)) {
+                        silent.removeIf(answered::isSameAs);
+                    }
+                });
+        return silent;
     }
 
     /** Returns whether a live member says that it leaves. */

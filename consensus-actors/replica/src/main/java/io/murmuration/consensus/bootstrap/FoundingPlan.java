@@ -30,11 +30,11 @@ final class FoundingPlan {
         this.expects = expects;
         this.fleet = fleet;
         this.seeds = seeds;
-        TreeSet<Address> silent = new TreeSet<>(seeds == null ? List.of() : seeds);
+        TreeSet<Address> open = new TreeSet<>(seeds == null ? List.of() : seeds);
         for (Instance each : fleet.instances()) {
             if (each.member().isLive()) {
-                boolean answered = silent.remove(each.member().address())
-                        || silent.removeIf(each.member().address()::isSameAs);
+                boolean answered = open.remove(each.member().address())
+                        || open.removeIf(each.member().address()::isSameAs);
                 if (answered || (seeds != null && seeds.isEmpty())) {
                     listed.put(each.name(), each);
                 }
@@ -46,7 +46,7 @@ final class FoundingPlan {
                 .filter(each -> each.isEligible() && each.advertisement().expects() > 0)
                 .limit(expects)
                 .forEach(each -> founders.add(each.name()));
-        whyNot = whyNot(silent);
+        whyNot = whyNot(fleet.silent(seeds == null ? List.of() : seeds));
     }
 
     private String whyNot(SortedSet<Address> silent) {

@@ -129,11 +129,11 @@ final class Grounds {
         ClusterRecord record = calls.record();
         List<Address> known = Stream.concat(
                         seen.fleet().instances().stream()
-                                .filter(each -> each.member().isLive() || each.stage() == Stage.ENDED)
+                                .filter(each -> each.stage() == Stage.ENDED)
                                 .map(each -> each.member().address()),
                         record == null ? Stream.empty() : record.voters.stream())
                 .toList();
-        return Objects.requireNonNullElse(seeds, List.<Address>of()).stream()
+        return seen.fleet().silent(Objects.requireNonNullElse(seeds, List.of())).stream()
                 .filter(seed -> known.stream().noneMatch(seed::isSameAs))
                 .toList();
     }

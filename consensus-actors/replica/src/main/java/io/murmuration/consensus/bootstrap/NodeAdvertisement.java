@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param stage whether it stays
  * @param arbiterMark stands for the record that it has read at an arbiter, 0 = none. It is folded
  *     to 16 bits
+ * @param isUnsure whether it does not know yet that no other cluster has followed its own
  */
 public record NodeAdvertisement(
         String endpoint,
@@ -35,7 +36,8 @@ public record NodeAdvertisement(
         long former,
         Kind kind,
         Stage stage,
-        long arbiterMark) {
+        long arbiterMark,
+        boolean isUnsure) {
 
     /** The key in the endpoints of a member. */
     public static final String ENDPOINT = "raft";
@@ -101,6 +103,7 @@ public record NodeAdvertisement(
     }
 
     private static final String FORMAT = "1";
+    private static final String UNSURE = "q";
 
     public NodeAdvertisement {
         arbiterMark = arbiterMark == 0 ? 0 : Long.remainderUnsigned(arbiterMark - 1, 0xffff) + 1;
@@ -125,31 +128,70 @@ public record NodeAdvertisement(
     /** Creates the advertisement of a node that has not replaced a crashed process. */
     public NodeAdvertisement(
             String endpoint, long clusterId, long replicaId, boolean voter, int expects, State state, int level) {
-        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0, Kind.LASTING, Stage.STAYING, 0);
+        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0, Kind.LASTING, Stage.STAYING, 0, false);
     }
 
     /** Returns a copy that names the former process. */
     public NodeAdvertisement after(long process) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, process, kind, stage, arbiterMark);
+                endpoint,
+                clusterId,
+                replicaId,
+                voter,
+                expects,
+                state,
+                level,
+                process,
+                kind,
+                stage,
+                arbiterMark,
+                isUnsure);
     }
 
     /** Returns a copy of that kind. */
     public NodeAdvertisement as(Kind other) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, other, stage, arbiterMark);
+                endpoint,
+                clusterId,
+                replicaId,
+                voter,
+                expects,
+                state,
+                level,
+                former,
+                other,
+                stage,
+                arbiterMark,
+                isUnsure);
     }
 
     /** Returns a copy at that stage. */
     public NodeAdvertisement at(Stage other) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, other, arbiterMark);
+                endpoint,
+                clusterId,
+                replicaId,
+                voter,
+                expects,
+                state,
+                level,
+                former,
+                kind,
+                other,
+                arbiterMark,
+                isUnsure);
     }
 
     /** Returns a copy with that mark of the arbiter's record. */
     public NodeAdvertisement withArbiterMark(long mark) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark);
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark, isUnsure);
+    }
+
+    /** Returns a copy that is unsure of its cluster, or not. */
+    public NodeAdvertisement unsure(boolean is) {
+        return new NodeAdvertisement(
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, arbiterMark, is);
     }
 
     public boolean isTransient() {
@@ -161,7 +203,8 @@ public record NodeAdvertisement(
      * its id.
      */
     public NodeAdvertisement withoutReplica() {
-        return new NodeAdvertisement(endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark);
+        return new NodeAdvertisement(
+                endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark, isUnsure);
     }
 
     /**
@@ -178,7 +221,7 @@ public record NodeAdvertisement(
                 Long.toHexString(clusterId),
                 Long.toHexString(replicaId),
                 endpoint);
-        String letters = kind.letter + stage.letter;
+        String letters = kind.letter + stage.letter + (isUnsure ? UNSURE : "");
         String tail = letters.isEmpty() ? "" : ";" + letters;
         String marked = ";" + letters + ";" + Long.toHexString(arbiterMark);
         tail = arbiterMark != 0 && fits(first + ";" + level + ";" + marked) ? marked : tail;
@@ -241,7 +284,8 @@ public record NodeAdvertisement(
                         stage,
                         fields.size() > 10 && fields.get(10).matches("[0-9a-f]{1,4}")
                                 ? Long.parseLong(fields.get(10), 16)
-                                : 0);
+                                : 0,
+                        letters.contains(UNSURE));
             }
         }
         throw new IllegalArgumentException("'" + text + "' has no state that this release knows");

@@ -96,6 +96,11 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
         return was;
     }
 
+    /** Returns whether the record says which cluster is current. */
+    boolean decides() {
+        return !isUnfit;
+    }
+
     boolean isOver(long cluster) {
         return core.isOver(cluster);
     }

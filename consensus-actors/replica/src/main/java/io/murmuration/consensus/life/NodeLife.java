@@ -4,6 +4,7 @@ import io.murmuration.consensus.autopilot.HandoverCore.Outcome;
 import io.murmuration.consensus.bootstrap.Bootstrap;
 import io.murmuration.consensus.bootstrap.BootstrapSettings;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.Continuity;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.GenerationNote;
@@ -57,10 +58,12 @@ public final class NodeLife {
     public static final String CANNOT_TAKE_PART = "this node cannot take part in consensus: ";
 
     private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration LOOK_UP = Duration.ofSeconds(1);
 
     final LifeSettings settings;
     final NodeProcess process;
     final NodeFiles files;
+    final Continuity continuity = new Continuity();
 
     /** Null without an arbiter. */
     private final @Nullable Generations generations;
@@ -71,7 +74,7 @@ public final class NodeLife {
     private Order order = Order.STAY;
     private String failure = "";
     private @Nullable Stay stay;
-    private StayPermit permit = new StayPermit(Permit.ALWAYS);
+    private StayPermit permit = new StayPermit(Permit.ALWAYS, () -> "");
     private @Nullable Handover handover;
 
     /** They outlast their stay until they have stopped. */
@@ -84,6 +87,11 @@ public final class NodeLife {
 
     /** Why the stay keeps the node from being ready. The record may have another reason. */
     private String waiting = "";
+
+    /** Why another cluster may have followed that of the stay; empty if none has (T-8). */
+    private String whyUnsure = "";
+
+    private boolean isLookingUp;
 
     /** Whether the next tick has to call {@link #refresh}. */
     private boolean isStale;
@@ -159,12 +167,54 @@ public final class NodeLife {
         if (stay != null) {
             stay.view(discovered, fleet, generations);
         }
+        if (stay != null && stay.cluster() != 0) {
+            giveWayTo(checkContinuity(stay.cluster()));
+        }
         if (stay != null && permit.endsBeside(stay.cluster(), discovered)) {
             waiting(waiting);
         }
         process.locate(stay == null ? 0 : stay.cluster(), discovered);
         if (stay != null && isTransient() && (state() == State.JOINING || state() == State.SERVING)) {
             keepSpares(stay);
+        }
+    }
+
+    /** Returns the cluster that has followed this one; 0 if none is known to. */
+    private long checkContinuity(long cluster) {
+        if (!lacksRecord()) {
+            return 0;
+        }
+        long newer = continuity.look(cluster, fleet);
+        String why = continuity.isSureOf(cluster) ? "" : continuity.why();
+        if (!why.equals(whyUnsure)) {
+            whyUnsure = why;
+            waiting(waiting);
+            advertise();
+            if (why.isEmpty() && replicas != null) {
+                replicas.permitted();
+            }
+        }
+        if (!why.isEmpty() && !isLookingUp) {
+            lookUpWhileUnsure();
+        }
+        return newer;
+    }
+
+    private void lookUpWhileUnsure() {
+        isLookingUp = !whyUnsure.isEmpty() && state() != State.STOPPED;
+        if (isLookingUp) {
+            process.after(LOOK_UP, this::lookUpWhileUnsure);
+            process.lookUpSeeds(seeds -> {
+                continuity.listed(seeds);
+                refresh();
+            });
+        }
+    }
+
+    private void giveWayTo(long newer) {
+        if (newer != 0 && order == Order.STAY) {
+            String why = "Cluster " + Long.toHexString(cluster()) + " was replaced by " + Long.toHexString(newer);
+            leaveCluster(() -> files.setAside(why));
         }
     }
 
@@ -176,8 +226,9 @@ public final class NodeLife {
         if (GenerationNote.isRestored(files.note())) {
             // No record decides about this cluster, now or after a change of the settings.
             attempt(() -> files.note(null));
+            continuity.begins(files.cluster());
         }
-        permit = new StayPermit(generations == null ? Permit.ALWAYS : generations);
+        permit = new StayPermit(generations == null ? Permit.ALWAYS : generations, () -> whyUnsure);
         LocalReplicas hosts = process.newReplicas(permit);
         replicas = hosts;
         hosts.setLeaving(order != Order.STAY);
@@ -257,6 +308,7 @@ public final class NodeLife {
 
     private void replicasStopped() {
         replicas = null;
+        whyUnsure = "";
         changed();
         List<Runnable> due = List.copyOf(whenStopped);
         whenStopped.clear();
@@ -283,6 +335,7 @@ public final class NodeLife {
         if (generations != null) {
             generations.enters(cluster);
         }
+        checkContinuity(cluster);
     }
 
     void joined(long cluster, long replica) {
@@ -469,6 +522,8 @@ public final class NodeLife {
     private String whyNotReady() {
         if (stay != null && !permit.whyEnded().isEmpty()) {
             return permit.whyEnded();
+        } else if (!whyUnsure.isEmpty()) {
+            return whyUnsure;
         }
         return generations == null || generations.waiting().isEmpty() ? waiting : generations.waiting();
     }
@@ -499,6 +554,9 @@ public final class NodeLife {
                 ? given.after(isActive ? files.crashedHolder() : 0)
                 : given.withoutReplica();
         shown = shown.at(stage == Stage.STAYING && isUnfit() ? Stage.UNFIT : stage)
+                .unsure(lacksRecord()
+                        && given.state() == NodeAdvertisement.State.INITIALISED
+                        && !continuity.isSureOf(given.clusterId()))
                 .withArbiterMark(generations == null ? 0 : generations.mark());
         if (!shown.equals(advertised)) {
             advertised = shown;
@@ -516,6 +574,11 @@ public final class NodeLife {
 
     boolean isTransient() {
         return settings.goal().isTransient();
+    }
+
+    /** Returns whether clusters can follow each other, and no record says which is current. */
+    private boolean lacksRecord() {
+        return isTransient() && (generations == null || !generations.decides());
     }
 
     /** Returns whether that stay still takes inputs. */

@@ -144,6 +144,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
     public void storeAcceptance(Acceptance acceptance) {
         life.attempt(() -> {
             files.accept(acceptance);
+            life.continuity.begins(acceptance.clusterId());
             results.add(bootstrap::acceptanceStored);
         });
     }

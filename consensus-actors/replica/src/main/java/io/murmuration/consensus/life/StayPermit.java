@@ -6,6 +6,7 @@ import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The permit of the replicas of one {@link Stay}. It ends for good when the node hears that its
@@ -14,9 +15,12 @@ import java.util.List;
 final class StayPermit implements Permit {
 
     private final Permit ofRecord;
+    private final Supplier<String> whyUnsure;
     private String whyEnded = "";
 
-    StayPermit(Permit ofRecord) {
+    /** @param whyUnsure returns why a newer cluster may exist without a record; else empty */
+    StayPermit(Permit ofRecord, Supplier<String> whyUnsure) {
+        this.whyUnsure = whyUnsure;
         this.ofRecord = ofRecord;
     }
 
@@ -47,7 +51,8 @@ final class StayPermit implements Permit {
 
     @Override
     public String whyNotServe(long nowNanos) {
-        return whyEnded.isEmpty() ? ofRecord.whyNotServe(nowNanos) : whyEnded;
+        String own = whyEnded.isEmpty() ? whyUnsure.get() : whyEnded;
+        return own.isEmpty() ? ofRecord.whyNotServe(nowNanos) : own;
     }
 
     @Override

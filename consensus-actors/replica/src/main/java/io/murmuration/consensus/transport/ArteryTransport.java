@@ -145,6 +145,11 @@ public final class ArteryTransport implements Transport {
     }
 
     @Override
+    public void markTransient() {
+        handshake.markTransient();
+    }
+
+    @Override
     public void identify(long clusterId) {
         handshake.identify(clusterId);
     }

@@ -186,6 +186,13 @@ public final class MemoryNetwork {
         }
 
         @Override
+        public void markTransient() {
+            synchronized (lock) {
+                handshake.markTransient();
+            }
+        }
+
+        @Override
         public void identify(long clusterId) {
             synchronized (lock) {
                 handshake.identify(clusterId);

@@ -139,6 +139,11 @@ public final class SocketTransport implements Transport {
     }
 
     @Override
+    public void markTransient() {
+        shared.handshake.markTransient();
+    }
+
+    @Override
     public void identify(long clusterId) {
         long former = shared.handshake.clusterId();
         shared.handshake.identify(clusterId);

@@ -77,6 +77,9 @@ public interface Transport extends AutoCloseable {
      */
     void identify(long clusterId);
 
+    /** Tells the clients of a former cluster in each refusal that this node is transient. */
+    void markTransient();
+
     /**
      * Sends a packet, and connects if necessary. A packet that exceeds the limit of its queue is
      * dropped and counted.

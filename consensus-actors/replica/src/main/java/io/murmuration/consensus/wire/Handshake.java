@@ -20,6 +20,9 @@ public final class Handshake {
     /** Precedes the id of the later cluster in a refusal; a comma follows the id. */
     private static final String RECOVERED_AS = " was recovered as ";
 
+    /** Precedes the id of a transient node's cluster in its refusal; a comma follows the id. */
+    private static final String TRANSIENT_IN = " is transient in cluster ";
+
     /** Part of every refusal for lack of room; the client looks for it. */
     private static final String FULL = " has no room for more clients";
 
@@ -27,6 +30,7 @@ public final class Handshake {
     private final String node;
     private final boolean anyCluster;
     private long clusterId;
+    private boolean isTransient;
 
     /**
      * Creates the handshake of a node.
@@ -66,7 +70,16 @@ public final class Handshake {
 
     /** Returns the recovered clusters that the refusals in a text name. */
     public static List<Long> clustersIn(String why) {
-        return Arrays.stream(why.split(RECOVERED_AS))
+        return idsAfter(RECOVERED_AS, why);
+    }
+
+    /** Returns the clusters of the transient nodes whose refusals are in a text. */
+    public static List<Long> transientClustersIn(String why) {
+        return idsAfter(TRANSIENT_IN, why);
+    }
+
+    private static List<Long> idsAfter(String words, String why) {
+        return Arrays.stream(why.split(words))
                 .skip(1)
                 .map(rest -> rest.split(",", 2)[0])
                 .filter(id -> id.matches("[0-9a-f]{1,16}"))
@@ -77,6 +90,11 @@ public final class Handshake {
     /** Sets the id of the node's cluster. */
     public void identify(long id) {
         clusterId = id;
+    }
+
+    /** Notes that the node is transient, so that clients may follow it into its next cluster. */
+    public void markTransient() {
+        isTransient = true;
     }
 
     /** Returns the id of the node's cluster, 0 = none yet. */
@@ -114,7 +132,10 @@ public final class Handshake {
         }
         String foreign = foreign(greeting.clusterId());
         if (foreign != null) {
-            return new LinkFrame.Refused("node " + greeting.node() + ", calling node " + node + ": " + foreign);
+            boolean follows = isTransient && !foreign.contains(RECOVERED_AS);
+            String which =
+                    follows ? ", which" + TRANSIENT_IN + Long.toHexString(clusterId) + ", not in the caller's" : "";
+            return new LinkFrame.Refused("node " + greeting.node() + ", calling node " + node + which + ": " + foreign);
         }
         return new LinkFrame.Welcome(Math.min(greeting.newestVersion(), PacketCodec.VERSION), clusterId, node);
     }

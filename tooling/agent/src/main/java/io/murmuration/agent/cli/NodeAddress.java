@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -44,6 +46,9 @@ final class NodeAddress {
 
     /** A node that takes longer to list its members is passed over. */
     private static final Duration LOOK = Duration.ofSeconds(5);
+
+    /** The commands in advice that go to the node that has given it. */
+    private static final Pattern ADVISED = Pattern.compile("`murmuration raft (status|end-quiet|recover --force)(?=`)");
 
     @ArgGroup(multiplicity = "0..*")
     private List<Choice> choices = new ArrayList<>();
@@ -111,6 +116,16 @@ final class NodeAddress {
         return found.isEmpty()
                 ? List.of(connect(environment))
                 : found.stream().map(run -> client(run, environment)).toList();
+    }
+
+    /** Adds the user's choice of a node to the commands that a line of advice names. */
+    String inAdvice(String line) {
+        if (choices.size() != 1) {
+            return line;
+        }
+        Choice choice = choices.get(0);
+        String option = choice.http == null ? " --node " + choice.name : " --http " + choice.http;
+        return ADVISED.matcher(line).replaceAll(found -> Matcher.quoteReplacement(found.group() + option));
     }
 
     private boolean hasKeys(Map<String, String> environment) {

@@ -119,6 +119,11 @@ abstract class NodeCommandOptions implements Callable<Integer> {
                         .toList());
     }
 
+    /** Prints a response whose text advises commands, which get the same choice of a node. */
+    final void printAdvice(JsonNode answer, Function<JsonNode, List<String>> text) {
+        print(answer, json -> text.apply(json).stream().map(address::inAdvice).toList());
+    }
+
     /** Prints the response: with {@code --json} unchanged, else as text. */
     final void print(JsonNode answer, Function<JsonNode, List<String>> text) {
         if (json) {

@@ -62,7 +62,7 @@ final class RaftCommand implements Runnable {
         @Override
         int ask(NodeClient client) {
             JsonNode status = client.ask("GET", "/raft");
-            print(status, RaftText::status);
+            printAdvice(status, RaftText::status);
             return RaftText.works(status) ? ExitCode.OK : ExitCode.FAILED;
         }
     }
@@ -246,7 +246,7 @@ final class RaftCommand implements Runnable {
                 "",
                 "The newest writes may be lost. If the voters still have their directories, start them instead.",
                 "--force is refused while a majority answers. It takes the most advanced log that the node reaches, "
-                        + "and the other nodes follow.",
+                        + "or a backup that has more, and the other nodes follow.",
                 "--data: if several directories are left, use the one whose last entry has the highest term and, among "
                         + "equal terms, the highest index: `murmuration log verify DIR` shows both. Then start this "
                         + "node, and the others with empty directories."
@@ -286,7 +286,7 @@ final class RaftCommand implements Runnable {
 
         @Override
         int ask(NodeClient client) {
-            print(client.askPatiently("POST", "/raft/recover?force=true"), RaftText::recoveredRunning);
+            printAdvice(client.askPatiently("POST", "/raft/recover?force=true"), RaftText::recoveredRunning);
             return ExitCode.OK;
         }
     }

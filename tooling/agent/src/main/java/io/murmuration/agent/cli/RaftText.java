@@ -114,6 +114,10 @@ final class RaftText {
             lines.add(clusters + ", from the log of " + done.path("node").asText());
             lines.add("last entry: term " + done.path("term").asText() + ", index "
                     + done.path("last").asText());
+            if (done.has("backup")) {
+                lines.add("a backup has more, and continues in its place: "
+                        + done.path("backup").asText());
+            }
             lines.add("later writes are missing, although the lost voters may have acknowledged them");
             lines.add(SESSIONS_ENDED);
         } else {
@@ -153,6 +157,8 @@ final class RaftText {
             lines.add("groups taken over: " + String.join(", ", done.groups()));
         }
         lines.add("the former files are in " + done.keptIn());
+        lines.add("no backup was read: if `murmuration backup verify FILE` shows a later entry of the former cluster,"
+                + " restore that file instead");
         lines.add("next: start this node, then the others with empty directories");
         return lines;
     }

@@ -17,7 +17,7 @@ final class StatusCommand extends NodeCommandOptions {
     @Override
     int ask(NodeClient client) {
         JsonNode status = read(client);
-        print(status, StatusCommand::lines);
+        printAdvice(status, StatusCommand::lines);
         return status.path("state").asText().equals("ok") ? ExitCode.OK : ExitCode.FAILED;
     }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class NodeAddressTest {
 
@@ -32,6 +33,17 @@ class NodeAddressTest {
                 .isThrownBy(() -> NodeAddress.choose(running, name, "run"))
                 .withMessageContaining(hint)
                 .satisfies(failure -> assertThat(failure.exitCode()).isEqualTo(exitCode));
+    }
+
+    @Test
+    void aCommandInAdviceGoesToTheNodeThatWasChosen() {
+        NodeAddress address = new NodeAddress();
+        String advice = "end the wait with `murmuration raft end-quiet`";
+        assertThat(address.inAdvice(advice)).isEqualTo(advice);
+
+        new CommandLine(address).parseArgs("--node", "beta");
+
+        assertThat(address.inAdvice(advice)).isEqualTo("end the wait with `murmuration raft end-quiet --node beta`");
     }
 
     @Test

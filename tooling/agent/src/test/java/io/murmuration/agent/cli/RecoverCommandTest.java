@@ -121,6 +121,9 @@ class RecoverCommandTest {
 
             assertThat(done.code()).as(done.text()).isZero();
             assertThat(done.text()).contains("from the log of gamma", "in the new cluster: gamma;");
+            assertThat(done.text())
+                    .contains("`murmuration raft status --http "
+                            + running.get("web").run().http() + "`");
             assertThat(folder.resolve("gamma/aside-1/groups/store")).isDirectory();
             assertThat(await(web.kv().get("kept"))).isPresent();
             eventually(() -> assertThat(await(outside.kv().get("kept"))).isPresent());

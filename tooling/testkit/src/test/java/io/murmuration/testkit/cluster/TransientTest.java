@@ -11,6 +11,8 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.internal.node.LocalTree;
+import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.member.Address;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -18,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -500,6 +504,174 @@ class TransientTest {
             Instance again = platform.restart(crashed);
 
             assertThat(platform.await(again.coordination.start()).clusterId()).isEqualTo(cluster);
+        }
+    }
+
+    private static boolean writes(Platform platform, Instance at) {
+        return platform.await(at.coordination.kv().put("key", "old").handle((revision, failure) -> failure == null));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void withoutAnArbiterInstancesThatReturnNeverServeBesideTheirSuccessors(int expect) {
+        try (Platform platform = new Platform("transient = on\nexpect = " + expect)) {
+            List<Instance> crashed = platform.start(expect);
+            platform.crash(crashed);
+            List<Instance> next = platform.start(expect);
+            long token = put(platform, "new");
+
+            platform.cutOff(next, true);
+            List<Instance> again = crashed.stream().map(platform::restart).toList();
+            platform.pass(A_WHILE);
+            assertThat(writes(platform, again.get(0))).isFalse();
+            assertThat(again.get(0).waiting).contains("no newer cluster", "where no instance has answered");
+
+            platform.cutOff(next, false);
+            platform.await("they have joined", () -> again.stream().allMatch(each -> each.waiting.isEmpty()));
+            assertThat(read(platform)).isEqualTo("new");
+            assertThat(put(platform, "next")).isGreaterThan(token);
+        }
+    }
+
+    @Test
+    void withoutAnArbiterAnOnlyVoterThatReturnsServesWhenAllListedInstancesHaveJoinedIt() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            Instance crashed = platform.start(1).get(0);
+            put(platform, "kept");
+            platform.crash(platform.running);
+            platform.listed.add(Links.address(99));
+            Instance again = platform.restart(crashed);
+            platform.launch(1, "");
+            platform.pass(A_WHILE);
+            assertThat(writes(platform, again)).as("a newcomer proves nothing").isFalse();
+
+            platform.listed.remove(Links.address(99));
+
+            platform.await("it is ready", () -> again.waiting.isEmpty());
+            assertThat(read(platform)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void withoutAnArbiterAVoterThatReturnsToARunningClusterWaitsForNoSilentAddress() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> all = platform.start(3);
+            platform.listed.add(Links.address(99));
+            platform.crash(all.subList(0, 1));
+
+            Instance again = platform.restart(all.get(0));
+            platform.await(again.joined);
+
+            platform.await("it is ready", () -> again.waiting.isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aClientThatTheSeedsListHoldsUpNoFounding(boolean hasArbiter) {
+        try (Platform platform = hasArbiter ? withBackups("") : new Platform("transient = on")) {
+            Instance client =
+                    platform.launch(1, "murmuration.consensus.role = client").get(0);
+
+            platform.start(3);
+
+            assertThat(writes(platform, client)).isTrue();
+        }
+    }
+
+    @Test
+    void aClientIsToldWhenTheQuorumIsLostAndRegained() {
+        try (Platform platform = new Platform("transient = on")) {
+            List<Instance> voters = platform.start(3);
+            Instance client =
+                    platform.start(1, "murmuration.consensus.role = client").get(0);
+            List<CoordinationEvent> events = new CopyOnWriteArrayList<>();
+            client.coordination.listen(events::add, Runnable::run);
+            platform.crash(voters.subList(0, 1));
+            platform.pass(A_WHILE);
+            assertThat(events).noneMatch(CoordinationEvent.QuorumLost.class::isInstance);
+
+            platform.crash(voters.subList(1, 2));
+            platform.pass(A_WHILE);
+            List<CoordinationEvent> late = new CopyOnWriteArrayList<>();
+            client.coordination.listen(late::add, Runnable::run);
+            platform.restart(voters.get(1));
+            platform.pass(A_WHILE);
+
+            for (List<CoordinationEvent> told : List.of(events, late)) {
+                assertThat(told)
+                        .filteredOn(each -> each.toString().startsWith("Quorum"))
+                        .hasExactlyElementsOfTypes(
+                                CoordinationEvent.QuorumLost.class, CoordinationEvent.QuorumRegained.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on, true", "off, false"})
+    void aClientWithAddressesFollowsOnlyTransientInstancesIntoTheNextCluster(String kind, boolean follows) {
+        try (Platform platform = new Platform("expect = 1\ntransient = " + kind)) {
+            Instance voter = platform.start(1).get(0);
+            String address = platform.status().replicas().get(0).address().endpoint();
+            Instance client = platform.launch(
+                            1, "murmuration.consensus { role = client, client.addresses = \"" + address + "\" }")
+                    .get(0);
+            platform.listed.remove(Links.address(client.number));
+            platform.await(client.coordination.start());
+
+            platform.crash(List.of(voter));
+            platform.restart(voter, new MemoryDirectory(voter.name()));
+            platform.pass(A_WHILE);
+
+            assertThat(writes(platform, client)).isEqualTo(follows);
+        }
+    }
+
+    @Test
+    void aMemberWhoseConsensusHasStoppedPublishesThatUntilItGoesOn() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            Instance first = platform.start(1).get(0);
+            Instance full = platform.launch(1, "").get(0);
+            full.disk.fill();
+            BooleanSupplier isShown = () -> Membership.get(first.process.system())
+                    .view()
+                    .member(full.name())
+                    .flatMap(member -> member.endpoint("store"))
+                    .equals(Optional.of("stopped"));
+            platform.await("the other sees it", isShown);
+
+            full.disk.free();
+            platform.pass(A_WHILE);
+
+            assertThat(isShown.getAsBoolean()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on", "off"})
+    void aRecoveryContinuesFromABackupThatHasMoreThanTheReplica(String kind) {
+        try (Platform platform =
+                new Platform("transient = " + kind + "\nbackup { every = 1 minute, dir = \"" + backups + "\" }")) {
+            platform.atStart = each -> each.coordination.run(Memo.REPLICATED);
+            List<Instance> all = platform.start(3);
+            platform.await(memo(platform).apply("old"));
+            platform.pass(A_WHILE);
+            Instance last = all.get(2);
+            platform.cutOff(List.of(last), true);
+            platform.pass(A_WHILE);
+            platform.await(all.get(0).coordination.kv().put("key", "only in a backup"));
+            platform.await(all.get(0).coordination.ask(Memo.REPLICATED).apply("new"));
+            platform.pass(Duration.ofSeconds(70));
+            platform.crash(all.subList(0, 2));
+            platform.pass(A_WHILE);
+
+            var done = platform.await(last.coordination.recovery().recover());
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform)).isEqualTo("only in a backup");
+            assertThat(platform.await(memo(platform).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("new");
+            assertThat(done.toString()).contains(".backup");
         }
     }
 

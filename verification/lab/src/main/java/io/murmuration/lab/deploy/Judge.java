@@ -291,14 +291,14 @@ final class Judge {
         world.after(5 * SAMPLE_NANOS, this::sampleAbility);
     }
 
-    /** A node begins to build a cluster. */
+    /** A node begins to build a cluster. That of a person is built again for its claim. */
     void builds(long id, boolean isByPerson, boolean hasReplica) {
         if (hasReplica) {
             byReplica.add(id);
         }
         Map<Long, Long> revisions = new HashMap<>();
-        clusters.forEach((former, each) -> revisions.put(former, isByPerson && former == newest ? 0 : each.backedUp));
-        backedUpBefore.put(id, revisions);
+        clusters.forEach((former, each) -> revisions.put(former, each.backedUp));
+        backedUpBefore.putIfAbsent(id, revisions);
         if (isByPerson) {
             recoveries.add(id);
         }

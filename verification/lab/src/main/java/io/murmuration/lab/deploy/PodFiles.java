@@ -8,7 +8,9 @@ import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.internal.backup.FormerStore;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.life.NodeFiles;
@@ -186,14 +188,35 @@ final class PodFiles implements NodeFiles {
         return new Built(best.map(Best::saved).orElse(null), loss, origin.startMicros());
     }
 
-    /** Makes a cluster of the log, as a person's recovery does. */
+    /** Makes a cluster of the log or of a backup that has more, as a person's recovery does. */
     void recover(long cluster, Runnable then) {
         slowly(Count.FAULTS_IN_CLAIM, () -> {
-            continueLog(cluster, QuietTimes.LEAST);
+            world.judge.builds(cluster, true, true);
+            try {
+                continueBest(cluster);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
             pod.note = GenerationNote.RESTORED;
             world.recovered(pod);
             then.run();
         });
+    }
+
+    private void continueBest(long cluster) throws IOException {
+        DurableLog log = pod.disk.log();
+        LatestBackup backup = world.arbiter.backups.latest(cluster()).orElse(null);
+        if (backup == null || !backup.isAhead(GroupSettings.STORE, log.term(log.lastIndex()), log.lastIndex())) {
+            continueLog(cluster, QuietTimes.LEAST);
+            return;
+        }
+        long now = world.wallMicros();
+        Acceptance alone =
+                alone(cluster, ((Standing.Initialised) pod.standing).replicaId(), new Origin(now, "", false));
+        begin(
+                alone,
+                new TransientFounding(cluster, alone.replicas(), now, backup.source(), false, QuietTimes.LEAST)
+                        .snapshot());
     }
 
     private void continueLog(long cluster, QuietTimes quiet) {

@@ -39,6 +39,7 @@ public final class BackupFolder implements BackupPlace {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final Path folder;
+    private final long clusterId;
     private final String begin;
     private final int kept;
 
@@ -49,6 +50,7 @@ public final class BackupFolder implements BackupPlace {
      */
     public BackupFolder(Path folder, long clusterId, int kept) {
         this.folder = folder;
+        this.clusterId = clusterId;
         begin = "murmuration-" + Long.toHexString(clusterId) + "-";
         this.kept = kept;
     }
@@ -57,6 +59,17 @@ public final class BackupFolder implements BackupPlace {
     public Optional<Instant> newest() throws IOException {
         List<Path> files = files(END);
         return files.isEmpty() ? Optional.empty() : Optional.of(taken(files.get(files.size() - 1), END));
+    }
+
+    /** Returns the backup that was taken last. */
+    public Optional<LatestBackup> latest() throws IOException {
+        List<Path> files = files(END);
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = files.get(files.size() - 1);
+        return LatestBackup.of(
+                clusterId, file.toString(), () -> new BufferedInputStream(Files.newInputStream(file), 1 << 16));
     }
 
     /**

@@ -230,6 +230,13 @@ public final class TransientBackups {
                 : names.parse(backup.file()).map(Entry::taken).orElse(Instant.EPOCH);
     }
 
+    /** Returns the backup with the highest revision, if that cluster has written it. */
+    public Optional<LatestBackup> latest(long cluster) throws IOException {
+        Set<String> there = list();
+        String name = written(there).stream().max(order(there)).map(Entry::name).orElse(null);
+        return name == null ? Optional.empty() : LatestBackup.of(cluster, locate(name), () -> stream(name));
+    }
+
     /** Returns the time of the backup with the highest revision. */
     public Optional<Instant> newest() throws IOException {
         Set<String> there = list();

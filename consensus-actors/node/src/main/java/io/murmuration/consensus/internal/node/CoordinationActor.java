@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Premises;
@@ -18,9 +19,11 @@ import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
+import io.murmuration.consensus.bootstrap.Part;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
@@ -45,6 +48,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -241,6 +245,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             open();
         } else {
             clientNode = new ClientNode(this);
+            news.takes(Part.CLIENT);
         }
     }
 
@@ -497,6 +502,22 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     @Override
     public List<String> contacts() {
         return clientNode == null ? List.of() : clientNode.contacts();
+    }
+
+    @Override
+    public List<String> addresses() {
+        return settings.contacts().addresses();
+    }
+
+    @Override
+    public Callable<Optional<LatestBackup>> latestBackup(long clusterId) {
+        VoterNode own = Objects.requireNonNull(voter);
+        return () -> own.latestBackup(clusterId);
+    }
+
+    @Override
+    public void publish(CoordinationEvent event) {
+        news.publish(event);
     }
 
     private Behavior<Command> onHost(Host host) {

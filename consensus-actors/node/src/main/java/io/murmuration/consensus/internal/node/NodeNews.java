@@ -2,16 +2,21 @@ package io.murmuration.consensus.internal.node;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationEvent.Stopped;
 import io.murmuration.consensus.CoordinationEvent.Waiting;
+import io.murmuration.consensus.bootstrap.Part;
 import io.murmuration.consensus.internal.client.ClientActor;
+import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.recovery.NodeRecovery;
+import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,6 +32,7 @@ final class NodeNews {
     private final NodeRecovery recovery;
     private final List<CompletableFuture<Joined>> waitingForStart = new ArrayList<>();
     private @Nullable Joined joined;
+    private @Nullable Part part;
     private String failure = "";
     private String waitingFor = "";
     private List<String> endpoints = List.of();
@@ -62,6 +68,27 @@ final class NodeNews {
 
     void listen(ListenerQueue listener, @Nullable ReplicaHost hosts) {
         listeners.add(listener, joined, waitingFor, hosts);
+        recovery.currentEvent().ifPresent(listener::tell);
+    }
+
+    /** Tells the other members which part this node takes. */
+    void takes(Part next) {
+        if (next != part
+                && Coordination.get(system).settings().contacts().addresses().isEmpty()) {
+            part = next;
+            var unused = Membership.get(system)
+                    .updateEndpoint(Part.ENDPOINT, next.text())
+                    .exceptionally(failure -> {
+                        // After a timeout, the part is still published when the node joins.
+                        if (!(GroupClient.causeOf(failure) instanceof TimeoutException)) {
+                            logger.warn(
+                                    "the members do not learn this node's part: part={} reason={}",
+                                    next,
+                                    failure.toString());
+                        }
+                        return null;
+                    });
+        }
     }
 
     /** @param mayWaitOn whether the node may have a reason not to be ready yet */
@@ -119,6 +146,11 @@ final class NodeNews {
 
     void publish(CoordinationEvent event) {
         log.add(event);
+        if (event instanceof Stopped) {
+            takes(Part.STOPPED);
+        } else if (event instanceof Joined && part == Part.STOPPED) {
+            takes(Part.RESUMED);
+        }
         recovery.published(event);
         LocalTree.get(system).told(event);
         ServingNode.get(system).told(event);

@@ -10,6 +10,8 @@ import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.backup.BackupFolder;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.life.LifeSettings;
@@ -24,9 +26,12 @@ import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipSettings;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MembershipView;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +50,7 @@ final class VoterNode implements NodeProcess {
     private final NodeDirectory directory;
     private final Transport transport;
     private final @Nullable ArbiterClient arbiter;
+    private final @Nullable TransientBackups backups;
 
     private @Nullable ReplicaHost hosts;
 
@@ -55,7 +61,10 @@ final class VoterNode implements NodeProcess {
         this.transport = transport;
         settings = node.settings;
         membership = node.membership;
-        TransientBackups backups = place == null
+        if (settings.isTransient()) {
+            transport.markTransient();
+        }
+        backups = place == null
                 ? null
                 : new TransientBackups(
                         place,
@@ -78,6 +87,17 @@ final class VoterNode implements NodeProcess {
                 this,
                 new DirectoryFiles(node, directory, storage, transport.endpoint()),
                 arbiter);
+    }
+
+    /** Reads the newest backup of a cluster, on any thread. */
+    Optional<LatestBackup> latestBackup(long cluster) throws IOException {
+        if (backups != null) {
+            return backups.latest(cluster);
+        }
+        CoordinationSettings.Backups wanted = settings.backups();
+        return wanted.dir().isEmpty()
+                ? Optional.empty()
+                : new BackupFolder(Path.of(wanted.dir()), cluster, wanted.keep()).latest();
     }
 
     /** Returns null while the node changes its cluster. */

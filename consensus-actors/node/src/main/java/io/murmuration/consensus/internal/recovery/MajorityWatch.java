@@ -1,5 +1,6 @@
 package io.murmuration.consensus.internal.recovery;
 
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.life.GoneVoters;
 import io.murmuration.consensus.recovery.Survey;
@@ -7,6 +8,7 @@ import io.murmuration.consensus.wire.Handshake;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ final class MajorityWatch {
 
     private Survey last = new Survey(List.of());
     private Set<Long> foreign = Set.of();
+    private Map<String, CoordinationException> failures = Map.of();
     private Runnable timer = () -> {};
     private Duration pause = SECOND;
     private String answering = "";
@@ -72,6 +75,20 @@ final class MajorityWatch {
     /** Returns the clusters that endpoints have named when they refused this node last. */
     Set<Long> foreign() {
         return foreign;
+    }
+
+    /**
+     * Returns the one other cluster that transient instances run at these endpoints; 0 if there is
+     * none, or if a replica of this cluster still answers anywhere.
+     */
+    long transientClusterAt(List<String> endpoints) {
+        List<Long> clusters = endpoints.stream()
+                .filter(failures::containsKey)
+                .map(failures::get)
+                .flatMap(why -> Handshake.transientClustersIn(String.valueOf(why.getMessage())).stream())
+                .distinct()
+                .toList();
+        return last.answers().isEmpty() && clusters.size() == 1 && clusters.get(0) != cluster ? clusters.get(0) : 0;
     }
 
     /** Something has changed that may concern the majority. */
@@ -113,6 +130,7 @@ final class MajorityWatch {
             }
             Survey survey = replies.survey(cluster);
             if (all || survey.hasLeader()) {
+                failures = replies.failures();
                 foreign = new TreeSet<>();
                 replies.failures()
                         .values()

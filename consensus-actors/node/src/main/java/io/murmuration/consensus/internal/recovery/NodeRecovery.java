@@ -12,6 +12,7 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
@@ -29,11 +30,14 @@ import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.member.MembershipView;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -62,6 +66,12 @@ public final class NodeRecovery {
         /** Returns where a client that is no member finds replicas; empty for a member. */
         List<String> contacts();
 
+        /** Returns those of them that its settings name. */
+        List<String> addresses();
+
+        /** Returns a call that reads the newest backup of a cluster, and blocks. */
+        Callable<Optional<LatestBackup>> latestBackup(long clusterId);
+
         /**
          * Leaves the cluster without a word, and calls {@code then} when all logs are closed. If
          * that throws, the node takes no more part in consensus.
@@ -76,12 +86,18 @@ public final class NodeRecovery {
 
         GoneVoters.Help help();
 
+        void publish(CoordinationEvent event);
+
         /** Continues as after a start, in that cluster, from what the directory says now. */
         void startOver(long clusterId);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
     private static final int FEW_REPLICAS = 16;
+
+    /** An election takes less time. */
+    private static final Duration LEADERLESS = Duration.ofSeconds(3);
+
     private static final long STORE = GroupId.of(Coordination.STORE);
 
     private final ActorSystem<?> system;
@@ -107,6 +123,15 @@ public final class NodeRecovery {
     /** Why the last cluster that it was to make does not exist; empty if it does. */
     private String notFounded = "";
 
+    /** What this node has taken from a backup when it made its cluster; empty if nothing. */
+    private String ofBackup = "";
+
+    private boolean hasReplica;
+
+    /** Since when this node, which has no replica to tell it, finds no leader; null if it does. */
+    private @Nullable Long leaderlessNanos;
+
+    private CoordinationEvent.@Nullable QuorumLost quorumLost;
     private boolean busy;
     private boolean closed;
     private String lostMajority = "";
@@ -137,6 +162,9 @@ public final class NodeRecovery {
 
     /** Takes note of an event of the node. */
     public void published(CoordinationEvent event) {
+        if (event instanceof CoordinationEvent.Joined joined) {
+            hasReplica = joined.replicaId() != 0;
+        }
         if (event instanceof CoordinationEvent.Joined joined && joined.clusterId() != cluster && !closed && !busy) {
             enter(joined.clusterId());
         } else if (watch != null && event instanceof CoordinationEvent.MembersChanged members) {
@@ -238,7 +266,29 @@ public final class NodeRecovery {
         if (watch != null && !watch.isLeaderless()) {
             participation.leaderFound(replicas.nowNanos());
         }
+        if (watch != null) {
+            reportQuorum(!watch.isLeaderless());
+        }
         evaluate();
+    }
+
+    /** Publishes for a node without a replica what a replica publishes itself. */
+    private void reportQuorum(boolean isThere) {
+        long now = replicas.nowNanos();
+        Duration lasted = Duration.ofNanos(leaderlessNanos == null ? 0 : now - leaderlessNanos);
+        leaderlessNanos = isThere ? null : Long.valueOf(now - lasted.toNanos());
+        if (isThere && quorumLost != null) {
+            quorumLost = null;
+            node.publish(new CoordinationEvent.QuorumRegained(lasted));
+        } else if (!isThere && quorumLost == null && !hasReplica && lasted.compareTo(LEADERLESS) >= 0) {
+            quorumLost = new CoordinationEvent.QuorumLost(lasted);
+            node.publish(quorumLost);
+        }
+    }
+
+    /** Returns what a new listener has to know, if no replica tells it. */
+    public Optional<CoordinationEvent> currentEvent() {
+        return Optional.ofNullable(hasReplica ? null : quorumLost);
     }
 
     /** Follows a cluster that continues this node's, or says what is wrong. */
@@ -249,14 +299,17 @@ public final class NodeRecovery {
         }
         long successor =
                 view == null ? ClusterIdLineage.newestAfter(cluster, own.foreign()) : peers().successorOf(cluster);
-        if (successor == 0) {
+        long following = successor == 0 && view == null ? own.transientClusterAt(node.addresses()) : 0;
+        if (following != 0) {
+            follow(following, " has ended, and transient instances have founded ");
+        } else if (successor == 0) {
             // The voter whose log is being recovered does not answer either.
             tell(
                     participation.isHeld(replicas.nowNanos())
                             ? lostMajority
                             : own.voters().text(node.help()));
         } else if (participation.follows(successor, hasLog(own))) {
-            follow(successor);
+            follow(successor, " was recovered as ");
         } else {
             tell("cluster " + hex(cluster) + " was recovered as " + hex(successor) + " without this node, which keeps"
                     + " its log. Run " + GoneVoters.COMMAND + " at this node: it sets its files aside and follows");
@@ -296,8 +349,8 @@ public final class NodeRecovery {
         return lostMajority;
     }
 
-    private void follow(long successor) {
-        String why = "Cluster " + hex(cluster) + " was recovered as " + hex(successor);
+    private void follow(long successor, String how) {
+        String why = "Cluster " + hex(cluster) + how + hex(successor);
         leave();
         busy = true;
         node.stopReplicas(() -> {
@@ -305,7 +358,7 @@ public final class NodeRecovery {
             if (directory != null) {
                 directory.setAside(why);
             }
-            LOG.warn("following a recovered cluster: reason={}", directory == null ? why : directory.setAsideBecause());
+            LOG.warn("following the next cluster: reason={}", directory == null ? why : directory.setAsideBecause());
             startOver(successor);
         });
     }
@@ -387,7 +440,7 @@ public final class NodeRecovery {
         long now = replicas.nowNanos();
         long next = request.cluster();
         if (next != 0 && (next == founding || next == joinsOnly || next == cluster)) {
-            return done(request, next);
+            return done(request, next, request.step() == Request.Recover.Step.FOUND ? ofBackup : "");
         }
         if (founding != 0) {
             return underWay(request);
@@ -428,6 +481,8 @@ public final class NodeRecovery {
         NodeDirectory directory = Objects.requireNonNull(node.openDirectory());
         String endpoint = Objects.requireNonNull(node.openTransport()).endpoint();
         QuietTimes quiet = node.quietTimes();
+        Callable<Optional<LatestBackup>> latest = node.latestBackup(former);
+        ofBackup = "";
         LOG.warn("recovering from the log of this node: cluster={} next={}", hex(former), hex(next));
         leave();
         busy = true;
@@ -435,9 +490,18 @@ public final class NodeRecovery {
         Executor aside = system.dispatchers().lookup(Aside.WORK);
         node.stopReplicas(() -> aside.execute(() -> {
             try {
-                log(ClusterRecovery.recover(directory, next, new ReplicaAddress(1, name, endpoint), quiet));
-                node.execute(() -> startOver(next));
-            } catch (RuntimeException e) {
+                LatestBackup backup = latest.call().orElse(null);
+                ClusterRecovery.Continued done =
+                        ClusterRecovery.recover(directory, next, new ReplicaAddress(1, name, endpoint), quiet, backup);
+                String taken = backup == null || done.ofBackup().isEmpty()
+                        ? ""
+                        : backup.place() + " (groups " + String.join(", ", done.ofBackup()) + ")";
+                log(done.recovered(), taken);
+                node.execute(() -> {
+                    ofBackup = taken;
+                    startOver(next);
+                });
+            } catch (Exception e) {
                 LOG.error("recovery failed: reason={}", e.getMessage());
                 node.execute(() -> {
                     notFounded = " could not recover its log: " + e.getMessage()
@@ -461,16 +525,17 @@ public final class NodeRecovery {
         });
     }
 
-    private static void log(ClusterRecovery.Recovered done) {
+    private static void log(ClusterRecovery.Recovered done, String backup) {
         LOG.warn(
-                "recovered: cluster={} former={} term={} index={} written={} revision={} files={}",
+                "recovered: cluster={} former={} term={} index={} written={} revision={} files={} backup={}",
                 hex(done.clusterId()),
                 hex(done.formerClusterId()),
                 done.term(),
                 done.lastIndex(),
                 done.newest(),
                 done.revision(),
-                done.keptIn());
+                done.keptIn(),
+                backup.isEmpty() ? "none" : backup);
     }
 
     private String name() {
@@ -490,11 +555,19 @@ public final class NodeRecovery {
     }
 
     private static Response done(Request request, long cluster) {
+        return done(request, cluster, "");
+    }
+
+    private static Response done(Request request, long cluster, String backup) {
+        byte[] text = backup.getBytes(StandardCharsets.UTF_8);
         return new Response.Done(
                 request.id(),
                 0,
                 0,
-                ByteBuffer.allocate(Long.BYTES).putLong(cluster).array());
+                ByteBuffer.allocate(Long.BYTES + text.length)
+                        .putLong(cluster)
+                        .put(text)
+                        .array());
     }
 
     private static String hex(long id) {

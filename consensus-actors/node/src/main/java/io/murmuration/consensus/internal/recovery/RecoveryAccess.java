@@ -19,6 +19,7 @@ public record RecoveryAccess(Consumer<Consumer<NodeRecovery>> node) {
      * @param term of the last entry of that log
      * @param nodes that belong to the new cluster, without those of role client
      * @param behind live nodes that still belong to the former cluster
+     * @param backup which had more than the log, and continues in its place; empty if none
      */
     public record Recovered(
             long formerClusterId,
@@ -27,7 +28,8 @@ public record RecoveryAccess(Consumer<Consumer<NodeRecovery>> node) {
             long term,
             long lastIndex,
             List<String> nodes,
-            List<String> behind) {}
+            List<String> behind,
+            String backup) {}
 
     /** Returns why this node finds no majority, and what repairs that; empty if it finds one. */
     public CompletionStage<String> lostMajority() {

@@ -12,6 +12,7 @@ import io.murmuration.consensus.internal.recovery.Replicas.Replies;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.Survey;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -175,6 +176,26 @@ final class RecoveryRun {
             replicas.after(PAUSE, () -> awaitFollowers(Math.min(before, behind.size())));
             return;
         }
+        Set<String> founder = chosen == null ? Set.of() : Set.of(chosen.endpoint());
+        replicas.ask(
+                founder,
+                id -> new Request.Recover(id, Step.FOUND, next),
+                ANSWER,
+                replies -> complete(backupIn(replies)));
+    }
+
+    /** A node that has made the cluster names the backup that it has used, after the id. */
+    private static String backupIn(Replies replies) {
+        for (Response each : replies.responses().values()) {
+            if (each instanceof Response.Done done && done.body().length > Long.BYTES) {
+                return new String(done.body(), Long.BYTES, done.body().length - Long.BYTES, StandardCharsets.UTF_8);
+            }
+        }
+        return "";
+    }
+
+    private void complete(String backup) {
+        Peers now = peers.get();
         GroupStatus log = chosen == null ? null : chosen.status();
         outcome.complete(new Recovered(
                 former,
@@ -183,7 +204,8 @@ final class RecoveryRun {
                 log == null ? 0 : log.account().lastTerm(),
                 log == null ? 0 : log.lastIndex(),
                 now.namesOf(next),
-                behind));
+                now.namesOf(former),
+                backup));
     }
 
     /** Continues with the replies, unless a node has refused. */

@@ -120,6 +120,9 @@ class ClientActorTest {
                 }
 
                 @Override
+                public void markTransient() {}
+
+                @Override
                 public void identify(long clusterId) {}
 
                 @Override

@@ -9,6 +9,7 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.life.GoneVoters;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.QuietTimes;
@@ -19,6 +20,8 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +85,19 @@ class NodeRecoveryTest {
     private final class Answering implements NodeRecovery.Node, Transport {
 
         @Override
+        public List<String> addresses() {
+            return contacts();
+        }
+
+        @Override
+        public Callable<Optional<LatestBackup>> latestBackup(long clusterId) {
+            return Optional::empty;
+        }
+
+        @Override
+        public void publish(CoordinationEvent event) {}
+
+        @Override
         public String whyNotRecover() {
             return "";
         }
@@ -135,6 +151,9 @@ class NodeRecoveryTest {
         public String endpoint() {
             return "h:2";
         }
+
+        @Override
+        public void markTransient() {}
 
         @Override
         public void identify(long clusterId) {}

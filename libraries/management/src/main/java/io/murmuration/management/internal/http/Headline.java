@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.Part;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
@@ -80,6 +81,13 @@ record Headline(String state, String text, List<String> advice) {
             return store;
         }
         List<String> advice = new ArrayList<>(store == null ? List.of() : store.advice());
+        List<String> stopped = view.live().stream()
+                .filter(Part.STOPPED::isOf)
+                .map(Member::name)
+                .toList();
+        if (!stopped.isEmpty()) {
+            advice.add("Read in the log of " + listed(stopped) + " why consensus has stopped there.");
+        }
         if (!dead.isEmpty()) {
             String names = listed(dead);
             advice.addAll(
@@ -94,6 +102,9 @@ record Headline(String state, String text, List<String> advice) {
         List<String> suspects = named(view, MemberState.SUSPECT);
         if (!suspects.isEmpty()) {
             return new Headline(WARN, listed(suspects) + " may have failed: there is no sign of life.", advice);
+        }
+        if (!stopped.isEmpty()) {
+            return new Headline(WARN, "Consensus has stopped on " + listed(stopped) + ". " + rest(store), advice);
         }
         if (store != null && store.state().equals(WARN)) {
             return store;

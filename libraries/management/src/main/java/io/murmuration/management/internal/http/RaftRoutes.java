@@ -150,6 +150,9 @@ final class RaftRoutes {
         if (!done.node().isEmpty()) {
             json.put("node", done.node()).put("term", done.term()).put("last", done.lastIndex());
         }
+        if (!done.backup().isEmpty()) {
+            json.put("backup", done.backup());
+        }
         done.nodes().forEach(json.putArray("nodes")::add);
         done.behind().forEach(json.putArray("behind")::add);
         return Answer.json(200, json);

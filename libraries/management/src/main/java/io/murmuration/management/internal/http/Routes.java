@@ -508,7 +508,7 @@ final class Routes {
         // 409 while a majority answers. The response comes at the end, with the ids
         // `former_cluster` and `cluster`, the `node` whose log continues, and `term` and `last` of
         // its last entry. `nodes` lists the new cluster, and `behind` the running nodes that stayed
-        // in the former one.
+        // in the former one. `backup` names a backup that had more than that log, and was taken.
         store("POST", "/raft/recover", SMALL, BY_HANDLER, RaftRoutes::recover);
         // node: Removes a replica.
         store("POST", "/raft/remove", SMALL, BY_STORE, RaftRoutes::remove);

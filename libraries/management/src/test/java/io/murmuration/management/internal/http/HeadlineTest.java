@@ -80,6 +80,20 @@ class HeadlineTest {
         assertThat(String.join(" ", headline.advice())).contains(advice);
     }
 
+    @Test
+    void aMemberThatHasStoppedConsensusIsNamedAlthoughItIsNoReplica() throws JsonProcessingException {
+        Member well = StubNode.member("delta", MemberState.ALIVE);
+        Member stopped = new Member(
+                well.id(), well.incarnation(), well.state(), well.attributes().withEndpoint("store", "stopped"));
+        MembershipView view = StubNode.view(1, member(0, 'a'), member(1, 'a'), member(2, 'a'), stopped);
+
+        assertThat(Headline.of(view, group("yyy", "alpha")))
+                .isEqualTo(new Headline(
+                        "warn",
+                        "Consensus has stopped on delta. The store can lose 1 voter.",
+                        List.of("Read in the log of delta why consensus has stopped there.")));
+    }
+
     private static Member goneForGood(String name) {
         Member dead = StubNode.member(name, MemberState.DEAD);
         String advertised = new NodeAdvertisement("h:1", 1, 1, true, 1, NodeAdvertisement.State.INITIALISED, 1)

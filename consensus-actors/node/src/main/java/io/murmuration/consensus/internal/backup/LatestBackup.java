@@ -1,0 +1,54 @@
+package io.murmuration.consensus.internal.backup;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.internal.backup.TransientFounding.Source;
+import io.murmuration.consensus.log.FileErrors;
+import io.murmuration.consensus.log.LogRefusedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+/**
+ * The newest backup that a recovery can read. It may have more than any replica that is left.
+ *
+ * @param place where it is, for people
+ * @param summary of the checked file
+ */
+public record LatestBackup(String place, Source source, Backup.Summary summary) {
+
+    /** Reads and checks a backup. Returns nothing if another cluster has written it. */
+    static Optional<LatestBackup> of(long cluster, String place, Source source) throws IOException {
+        try (InputStream in = source.open()) {
+            return Optional.of(new LatestBackup(place, source, Backup.verify(in)))
+                    .filter(found -> found.summary.head().clusterId() == cluster);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the backup " + place + " may have later writes, and cannot be read (" + FileErrors.text(e)
+                            + "): move it away to recover without it",
+                    e);
+        }
+    }
+
+    /** Returns how far its store is. */
+    public Backup.Group store() {
+        return summary.groups().get(0);
+    }
+
+    /** Returns whether it has more of a group than a log with this last entry. */
+    public boolean isAhead(String group, long term, long index) {
+        return summary.groups().stream()
+                .filter(each -> each.name().equals(group))
+                .anyMatch(each -> each.term() != term ? each.term() > term : each.index() > index);
+    }
+
+    /** @throws LogRefusedException if it can no longer be read */
+    public void read(BackupReader.Taker taker) {
+        try (InputStream in = source.open()) {
+            new BackupReader(in).read(taker);
+        } catch (IOException e) {
+            throw new LogRefusedException(
+                    LogRefusedException.Reason.NO_LOG,
+                    "the backup " + place + " cannot be read: " + FileErrors.text(e));
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.murmuration.consensus.bootstrap;
+
+import io.murmuration.consensus.bootstrap.Fleet.Instance;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.State;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
+import io.murmuration.membership.member.Address;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out without an arbiter whether the cluster of a transient node is still the current one.
+ * While all its instances were down, others may have founded the next (T-8, T-9).
+ */
+public final class Continuity {
+
+    /** The cluster of which this process is sure; 0 = none. */
+    private long sure;
+
+    private @Nullable List<Address> seeds;
+    private String why = "";
+
+    /** This process takes part in the founding of that cluster, or a person has made it. */
+    public void begins(long cluster) {
+        sure = cluster;
+    }
+
+    public boolean isSureOf(long cluster) {
+        return cluster == sure;
+    }
+
+    /** The seeds list these addresses now; none if this node has no seeds. */
+    public void listed(List<Address> addresses) {
+        seeds = List.copyOf(addresses);
+    }
+
+    /** Returns why the node is unsure, as the last {@link #look} has found. */
+    public String why() {
+        return why;
+    }
+
+    /** Returns the cluster to which this node has to give way; 0 if there is none. */
+    public long look(long cluster, Fleet fleet) {
+        if (isSureOf(cluster)) {
+            return 0;
+        }
+        List<Instance> others = fleet.instances().stream()
+                .filter(each -> each.member().isLive() && !each.name().equals(fleet.self()))
+                .toList();
+        List<Instance> witnesses = others.stream()
+                .filter(each -> each.advertisement().state() == State.INITIALISED
+                        && !each.advertisement().isUnsure())
+                .toList();
+        String open = witnesses.stream().anyMatch(each -> each.isFor(cluster)) ? "" : whyOpen(cluster, fleet, others);
+        if (open.isEmpty()) {
+            sure = cluster;
+            seeds = null;
+            return 0;
+        }
+        why = "this node continues from its files or joins one that does, and serves when it knows that no newer"
+                + " cluster exists: " + open;
+        return witnesses.stream()
+                .filter(each -> each.advertisement().isTransient()
+                        && each.advertisement().replicaId() != 0
+                        && isRival(each, cluster, fleet))
+                .mapToLong(each -> each.advertisement().clusterId())
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** A node that has entered this cluster founds no other, but an empty one may be doing so. */
+    private String whyOpen(long cluster, Fleet fleet, List<Instance> others) {
+        for (Instance each : others) {
+            if (isRival(each, cluster, fleet)) {
+                return each.name() + " belongs to cluster "
+                        + Long.toHexString(each.advertisement().clusterId())
+                        + ". Stop the instances of the older cluster, and delete their files";
+            }
+        }
+        List<Address> listed = seeds;
+        if (listed == null) {
+            return "it looks up its seeds";
+        }
+        for (Instance each : listed.isEmpty() ? others : fleet.listed(listed)) {
+            if (others.contains(each)
+                    && each.advertisement().state() != State.INITIALISED
+                    && each.stage() == Stage.STAYING) {
+                return each.name() + " has not joined this cluster yet";
+            }
+        }
+        return fleet.silent(listed).stream()
+                .findFirst()
+                .map(silent -> "the seeds list " + silent + ", where no instance has answered. Start one there, or"
+                        + " take the address out of the seeds")
+                .orElse("");
+    }
+
+    /** A recovery has rules of its own. */
+    private static boolean isRival(Instance member, long cluster, Fleet fleet) {
+        long other = member.advertisement().clusterId();
+        return !member.isFor(cluster)
+                && !fleet.hasEnded(other)
+                && !ClusterIdLineage.continues(other, cluster)
+                && !ClusterIdLineage.continues(cluster, other);
+    }
+}
