@@ -41,7 +41,11 @@ public record LatestBackup(String place, Source source, Backup.Summary summary) 
                 .anyMatch(each -> each.term() != term ? each.term() > term : each.index() > index);
     }
 
-    /** @throws LogRefusedException if it can no longer be read */
+    /**
+     * Passes its groups on.
+     *
+     * @throws LogRefusedException if it can no longer be read
+     */
     public void read(BackupReader.Taker taker) {
         try (InputStream in = source.open()) {
             new BackupReader(in).read(taker);
