@@ -68,6 +68,7 @@ record MembershipNode(
         if (system.address().hasGlobalScope()) {
             subscriptions.tell(new SubscriptionsActor.Listen(
                     new ListenerActor.Gate(new RestartedPeers(system), Runnable::run), true));
+            Quarantines.watch(system);
         }
         leaveOnShutdown(system, settings, membership.narrow());
         return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);
