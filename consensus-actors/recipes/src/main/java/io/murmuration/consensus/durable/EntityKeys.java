@@ -64,6 +64,11 @@ public record EntityKeys(String type) {
         return part(key, 0, Math.min(key.size(), end + 1));
     }
 
+    /** Returns the type that has this {@link #prefix}. */
+    static EntityKeys of(Bytes prefix) {
+        return new EntityKeys(part(prefix, ALL.size(), prefix.size() - 1).utf8());
+    }
+
     public Bytes prefix() {
         return key("");
     }

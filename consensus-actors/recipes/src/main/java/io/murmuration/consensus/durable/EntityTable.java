@@ -58,17 +58,24 @@ public final class EntityTable {
      */
     private static final int WORK_PART = 8;
 
-    /** A command deletes so many expired ids, and the higher number if it needs the room. */
-    private static final int SWEPT = 4;
-
-    private static final int MAX_SWEPT = 4_096;
-
     private final Host host;
     private final KeyStore keys;
+    private final MessageIds ids;
 
     public EntityTable(Host host) {
         this.host = host;
         keys = host.keys();
+        ids = new MessageIds(keys);
+    }
+
+    /** Returns the log time at which the next ids are deleted; {@link Long#MAX_VALUE} = never. */
+    public long dueNanos() {
+        return ids.dueNanos();
+    }
+
+    /** Deletes ids of messages that have expired. */
+    public void elapsed(long logNanos) {
+        ids.elapsed(logNanos);
     }
 
     /** Reads a command. */
@@ -192,7 +199,9 @@ public final class EntityTable {
                 // The former values stay in the heap for some time, so these go one at a time.
                 return Growth.of(changes.putBytes, Reserve.EXCHANGE);
             }
-            return Growth.of(bytes, changes.isHousekeeping ? Reserve.WORK : Reserve.NONE);
+            // A backlog frees its space only if its effects have room first.
+            boolean settles = command instanceof Step step && step.settlement() != null;
+            return Growth.of(bytes, settles || changes.isHousekeeping ? Reserve.WORK : Reserve.NONE);
         }
 
         @Override
@@ -237,6 +246,7 @@ public final class EntityTable {
         private final List<Map.Entry<LongFunction<Bytes>, Bytes>> numbered = new ArrayList<>();
 
         private final Map<EntityKeys, Share> shares = new LinkedHashMap<>();
+        private final List<EntityKeys> withIds = new ArrayList<>();
         private long heapBytes;
         private long putBytes;
         private int count;
@@ -371,6 +381,7 @@ public final class EntityTable {
                 }
                 set(type, seen, EntityKeys.time(logNanos + ID_NANOS));
                 add(type, number -> type.expiry(logNanos + ID_NANOS, number), seen);
+                withIds.add(type);
             }
             addMessage(to, send.message());
         }
@@ -487,9 +498,6 @@ public final class EntityTable {
         void apply() {
             long added = 0;
             for (Map.Entry<EntityKeys, Share> each : shares.entrySet()) {
-                if (each.getValue().addedBytes != 0) {
-                    sweep(each.getKey(), each.getValue());
-                }
                 if (exceeds(each.getKey(), each.getValue())) {
                     throw full(each.getKey(), each.getValue());
                 }
@@ -504,6 +512,7 @@ public final class EntityTable {
                         numbered.get(i).getValue(),
                         0);
             }
+            withIds.forEach(ids::look);
         }
 
         private boolean exceeds(EntityKeys type, Share share) {
@@ -511,26 +520,6 @@ public final class EntityTable {
                     && !passesOn
                     && share.addedBytes > 0
                     && host.bytesOf(type.prefix()) + share.addedBytes > share.limitBytes;
-        }
-
-        /**
-         * Ids go with later commands that change the size: a timer would make an idle cluster
-         * write.
-         */
-        private void sweep(EntityKeys type, Share share) {
-            int[] swept = {0};
-            keys.scan(KeyRange.prefix(type.expiries()), expiry -> {
-                if (type.timeOfExpiry(expiry.key()) > logNanos) {
-                    return false;
-                }
-                set(type, expiry.key(), null);
-                KeyValue seen = keys.get(expiry.value());
-                // The id may have been used again.
-                if (seen != null && !values.containsKey(seen.key()) && EntityKeys.timeOf(seen.value()) <= logNanos) {
-                    set(type, seen.key(), null);
-                }
-                return ++swept[0] < (exceeds(type, share) ? MAX_SWEPT : SWEPT);
-            });
         }
 
         private CoordinationException full(EntityKeys type, Share share) {

@@ -29,8 +29,8 @@ public enum Reserve {
     /** Small keys that end with a session: the locks of clients of etcd and of ZooKeeper. */
     LEASED_KEYS(2, "small keys with a lease"),
     /**
-     * What consumers of queues write before they acknowledge, and the containers for the locks of
-     * ZooKeeper's clients. It has no room of its own.
+     * What consumers of queues write before they acknowledge, the effects of stored messages, and
+     * the containers for the locks of ZooKeeper's clients. It has no room of its own.
      */
     WORK(3, "results of consumers"),
     /** A transaction that deletes at least as much as it puts. It has no room of its own. */

@@ -98,6 +98,7 @@ public final class Store implements StateMachine, History {
     private LockTable locks;
     private QueueTable queues;
     private BucketTable buckets;
+    private EntityTable entities;
     private ConsulTable consul;
     private ZnodeTable znodes;
     private ZnodeListener znodeListener = ZnodeListener.NONE;
@@ -308,7 +309,8 @@ public final class Store implements StateMachine, History {
 
     private long changeDueNanos() {
         long ofPorts = Math.min(znodes.dueNanos(), consul.dueNanos());
-        return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), Math.min(buckets.dueNanos(), ofPorts));
+        long ofExpiries = Math.min(buckets.dueNanos(), entities.dueNanos());
+        return Math.min(Math.min(locks.dueNanos(), queues.dueNanos()), Math.min(ofExpiries, ofPorts));
     }
 
     @Override
@@ -317,6 +319,7 @@ public final class Store implements StateMachine, History {
             locks.elapsed(at);
             queues.elapsed(at);
             buckets.elapsed(at.logNanos());
+            entities.elapsed(at.logNanos());
             znodes.elapsed(at);
             consul.elapsed(at.logNanos());
             keys.finish();
@@ -452,6 +455,7 @@ public final class Store implements StateMachine, History {
         queues = new QueueTable(recipeKeys());
         queues.restore();
         buckets = new BucketTable(recipeKeys());
+        entities = new EntityTable(new EntityHost(recipeKeys(), locks));
         consul = new ConsulTable(recipeKeys());
         keys.afterDeletion(consul::deleted);
         access = new AccessControl(this, new RightsTable(accountKeys(), accessVersion));
@@ -539,7 +543,7 @@ public final class Store implements StateMachine, History {
     }
 
     EntityTable entities() {
-        return new EntityTable(new EntityHost(recipeKeys(), locks));
+        return entities;
     }
 
     Quiet quiet() {

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.Acquire;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.Grant;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.EntityCodec;
 import io.murmuration.consensus.durable.EntityCommand;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Test;
 /** The commands of entities, at the store itself. */
 class StoreEntitiesTest {
 
-    private static final long HOUR = 3_600_000_000_000L;
+    private static final long MINUTE = 60_000_000_000L;
+    private static final long HOUR = 60 * MINUTE;
     private static final Payload MESSAGE = new Payload(1, "", "", Bytes.of("x".repeat(100)));
 
     private final Store store = Stores.fresh();
@@ -48,6 +50,34 @@ class StoreEntitiesTest {
         }
 
         assertThat(stored).containsExactly(1L, 1L, 2L, 2L, 2L, 3L);
+    }
+
+    @Test
+    void expiredIdsGoWithoutAnotherCommandAlsoAfterARestore() {
+        for (int i = 0; i < 2_500; i++) {
+            apply(i, new EntityCommand.Send(new Target(i % 2 == 0 ? "cart" : "cart2", 1, 0, "ann"), "" + i, MESSAGE));
+        }
+        apply(HOUR, new EntityCommand.Send(new Target("cart", 1, 0, "ann"), "0", MESSAGE));
+        Store restored = Stores.fresh();
+        restored.restore(store.freeze());
+
+        for (Store each : List.of(store, restored)) {
+            assertThat(each.dueNanos()).isBetween(HOUR, HOUR + MINUTE);
+            assertThat(idsAfter(each, HOUR + MINUTE))
+                    .as("the id that was used again")
+                    .isEqualTo(1);
+            assertThat(idsAfter(each, 2 * HOUR + MINUTE)).isZero();
+            assertThat(each.dueNanos()).isEqualTo(Long.MAX_VALUE);
+        }
+        assertThat(restored.hash()).isEqualTo(store.hash());
+    }
+
+    private static long idsAfter(Store store, long logNanos) {
+        while (store.dueNanos() <= logNanos) {
+            store.elapsed(new Applied(store.revision() + 1, logNanos, 0, 0));
+        }
+        return store.recipeKeys().count(KeyRange.prefix(Bytes.of("/_entities/cart#i/")))
+                + store.recipeKeys().count(KeyRange.prefix(Bytes.of("/_entities/cart2#i/")));
     }
 
     @Test

@@ -328,13 +328,7 @@ class DurableEntitiesTest {
         books.startAll().save("ann", "before");
         books.save("bob", "one");
         books.run("eve", notes -> Effect.none().remind("r", Duration.ofSeconds(30), new Note("fired")));
-        Kv kv = cluster.node(1).coordination().kv();
-        int number = 0;
-        for (int size : new int[] {10_000, 100, 1}) {
-            while (cluster.await(kv.put("data/" + number++, "x".repeat(size)).handle((done, full) -> full == null))) {
-                assertThat(number).isLessThan(1_000);
-            }
-        }
+        fillTheStore();
 
         isRefused(() -> books.save("ann", "x".repeat(1_000)), Reason.QUOTA, "the store is full");
         books.run("ann", notes -> Effect.save(new Notes(List.of("behind"))));
@@ -343,6 +337,32 @@ class DurableEntitiesTest {
 
         assertThat(List.of(books.read("ann"), books.read("bob"), books.read("eve")))
                 .containsExactly("behind", "", "fired");
+    }
+
+    @Test
+    @MurmurationTest(nodes = 1, config = "murmuration.consensus.store.quota = 1 MiB")
+    void aBacklogInAFullStoreIsHandledAlthoughItsFirstEffectAddsBytes() {
+        books.startAll()
+                .run(
+                        "ann",
+                        notes -> Effect.none()
+                                .remind("first", Duration.ofSeconds(30), new Notebooks.Grow(2_000))
+                                .remind("second", Duration.ofSeconds(31), new Note("done")));
+        fillTheStore();
+
+        pass(35);
+
+        assertThat(books.read("ann")).hasSize(2_005);
+    }
+
+    private void fillTheStore() {
+        Kv kv = cluster.node(1).coordination().kv();
+        int number = 0;
+        for (int size : new int[] {10_000, 100, 1}) {
+            while (cluster.await(kv.put("data/" + number++, "x".repeat(size)).handle((done, full) -> full == null))) {
+                assertThat(number).isLessThan(1_000);
+            }
+        }
     }
 
     @Test
