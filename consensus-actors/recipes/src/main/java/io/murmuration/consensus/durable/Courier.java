@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An item may end the process that handles it, and then would end that of each next holder of
  * the slot. So one that the former holder may have been handling is <em>on trial</em>: a failure is
- * stored before its delivery, and taken back if it only has to wait.
+ * stored before its delivery, and taken back if it only has to wait. {@link Trials} keeps it apart
+ * from other such items.
  *
  * <p>Pure and single-threaded; times are those of the wall clock.
  */
@@ -51,6 +52,12 @@ public final class Courier {
 
         /** Answered by {@link #written} or {@link #failed}. */
         void write(Step step);
+
+        /** Calls {@link Trials#begin} for this node. */
+        boolean beginTrial(Object trial, int failures, long nowMillis);
+
+        /** Calls {@link Trials#end} for this node. */
+        void endTrial(Object trial);
 
         /** An item has failed for the last time. */
         void gaveUp(String id, Item item, String why);
@@ -124,6 +131,9 @@ public final class Courier {
         String error;
 
         Trial trial = Trial.NONE;
+
+        /** Whether it is among the {@link Trials} of its node. */
+        boolean takesRoom;
 
         Visit(String id, long sinceMillis, int pauses) {
             this.id = id;
@@ -290,6 +300,7 @@ public final class Courier {
     }
 
     private void proceed(Visit visit, long nowMillis) {
+        leaveRoom(visit);
         visit.error = null;
         visit.trial = Trial.NONE;
         visit.deliveredMillis = 0;
@@ -308,6 +319,13 @@ public final class Courier {
         }
     }
 
+    private void leaveRoom(Visit visit) {
+        if (visit.takesRoom) {
+            visit.takesRoom = false;
+            effects.endTrial(visit);
+        }
+    }
+
     private void deliver(Visit visit, Item item, long nowMillis) {
         visit.deliveredMillis = nowMillis;
         effects.deliver(visit.id, item, item.handled(nowMillis));
@@ -321,14 +339,13 @@ public final class Courier {
     }
 
     private void tryOut(Visit visit, Item item, long nowMillis) {
-        long turnMillis = startMillis + item.delayMillis();
+        int failures = item.value().progress().failures();
         if (item.hasNoTryLeft()) {
             fail(visit, item, ENDS_NODES, nowMillis);
-        } else if (nowMillis < turnMillis && nowMillis >= startMillis) {
-            visit.items.clear();
-            visit.nextMillis = turnMillis;
-            proceed(visit, nowMillis);
+        } else if (failures > 0 && !effects.beginTrial(visit, failures, nowMillis)) {
+            postpone(visit, "it has failed before, and waits while others that have failed are tried", nowMillis);
         } else {
+            visit.takesRoom = failures > 0;
             visit.trial = Trial.OPENING;
             write(visit, item.tried());
         }
@@ -339,9 +356,14 @@ public final class Courier {
         write(visit, item.failed(nowMillis, why));
     }
 
-    /** The item of an entity is ending this process, so {@link #stop} takes nothing back for it. */
+    /**
+     * The item of an entity is ending this process. So {@link #stop} takes nothing back for it, and
+     * no other trial gets its room.
+     */
     public void convict(String id) {
-        visitOf(id).trial = Trial.NONE;
+        Visit visit = visitOf(id);
+        visit.trial = Trial.NONE;
+        visit.takesRoom = false;
     }
 
     /** The slot has stopped in good order, which is no failure of the items that are on trial. */
@@ -350,6 +372,7 @@ public final class Courier {
             if (visit.trial == Trial.OPEN && visit.deliveredMillis != 0) {
                 closeTrial(visit);
             }
+            leaveRoom(visit);
         }
     }
 

@@ -71,16 +71,6 @@ public record Item(Bytes name, long revision, Pending value) {
         return new Step.Settlement(name, revision, next, null);
     }
 
-    /**
-     * Returns how long after the start of its slot it is tried. Those that have failed together,
-     * since one of them has ended their node, are then apart.
-     */
-    long delayMillis() {
-        int failures = Math.min(value.progress().failures(), MAX_FAILURES - 1);
-        long spread = Bytes.of(Long.toString(revision)).concat(name).fingerprint();
-        return failures == 0 ? 0 : Math.floorMod(spread, FIRST_PAUSE_MILLIS << failures);
-    }
-
     boolean hasNoTryLeft() {
         return value.progress().failures() >= MAX_FAILURES;
     }

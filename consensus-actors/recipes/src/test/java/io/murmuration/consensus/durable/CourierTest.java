@@ -15,6 +15,7 @@ class CourierTest implements Courier.Effects {
     private static final long LATER = 100_000;
 
     private final List<String> written = new ArrayList<>();
+    private final Trials trials = new Trials();
     private final Courier courier =
             new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, 10, this);
 
@@ -70,6 +71,16 @@ class CourierTest implements Courier.Effects {
 
     @Override
     public void keep(String id, boolean isKept) {}
+
+    @Override
+    public boolean beginTrial(Object trial, int failures, long nowMillis) {
+        return trials.begin(trial, failures, nowMillis);
+    }
+
+    @Override
+    public void endTrial(Object trial) {
+        trials.end(trial);
+    }
 
     @Override
     public void gaveUp(String id, Item item, String why) {}

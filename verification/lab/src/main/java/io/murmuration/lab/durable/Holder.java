@@ -13,6 +13,7 @@ import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.consensus.durable.EntityQuery;
 import io.murmuration.consensus.durable.Item;
 import io.murmuration.consensus.durable.Step;
+import io.murmuration.consensus.durable.Trials;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,6 +38,7 @@ final class Holder implements Courier.Effects {
 
     private final Bank bank;
     private final Courier courier;
+    private final Trials trials = new Trials();
     private final Map<String, Life> lives = new TreeMap<>();
 
     /** The next revision for the courier; 0 while it lists the slot. */
@@ -241,6 +243,16 @@ final class Holder implements Courier.Effects {
     @Override
     public void keep(String id, boolean isKept) {
         throw new IllegalStateException(id + " has not asked to be kept alive");
+    }
+
+    @Override
+    public boolean beginTrial(Object trial, int failures, long nowMillis) {
+        return trials.begin(trial, failures, nowMillis);
+    }
+
+    @Override
+    public void endTrial(Object trial) {
+        trials.end(trial);
     }
 
     @Override

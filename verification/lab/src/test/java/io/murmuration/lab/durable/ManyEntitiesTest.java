@@ -116,6 +116,14 @@ class ManyEntitiesTest implements Courier.Effects {
     }
 
     @Override
+    public boolean beginTrial(Object trial, int failures, long nowMillis) {
+        return true;
+    }
+
+    @Override
+    public void endTrial(Object trial) {}
+
+    @Override
     public void gaveUp(String id, Item item, String why) {
         throw new AssertionError(why);
     }

@@ -235,6 +235,20 @@ final class SlotCourier implements Courier.Effects {
     }
 
     @Override
+    public boolean beginTrial(Object trial, int failures, long nowMillis) {
+        synchronized (node.trials) {
+            return node.trials.begin(trial, failures, nowMillis);
+        }
+    }
+
+    @Override
+    public void endTrial(Object trial) {
+        synchronized (node.trials) {
+            node.trials.end(trial);
+        }
+    }
+
+    @Override
     public void gaveUp(String id, Item item, String why) {
         run.region
                 .reports()

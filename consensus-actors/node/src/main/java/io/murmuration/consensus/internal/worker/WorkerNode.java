@@ -5,6 +5,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Adapter;
+import io.murmuration.consensus.durable.Trials;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.worker.AppVersion;
 import io.murmuration.membership.Membership;
@@ -42,6 +43,9 @@ final class WorkerNode {
 
     /** The number of slots that have used half of their time to stop. */
     final AtomicInteger overdue = new AtomicInteger();
+
+    /** Used under its own lock. */
+    final Trials trials = new Trials();
 
     WorkerNode(ActorSystem<?> system, Timing timing) {
         this.system = system;

@@ -1,0 +1,143 @@
+package io.murmuration.consensus.durable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.Compare;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** One message ends each process that handles it, while others in other slots take long. */
+class TrialsTest {
+
+    private static final long MINUTE = 60_000;
+    private static final String FATAL = "fatal";
+    private static final Payload MESSAGE = new Payload(1, "", "", Bytes.of("text"));
+
+    private record Task(long millis, Runnable work) {}
+
+    /** The one message of each entity. */
+    private final Map<String, Item> stored = new TreeMap<>();
+
+    private final List<String> setAside = new ArrayList<>();
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::millis));
+    private long now = 1;
+    private long revision = 1;
+
+    private void play(int slowOnes, long slowMillis) {
+        for (int i = 0; i <= slowOnes; i++) {
+            stored.put(i == 0 ? FATAL : "slow" + i, new Item(EntityKeys.message(i), 1, Pending.of(MESSAGE)));
+        }
+        while (!stored.isEmpty() && now < 600 * MINUTE) {
+            Trials ofProcess = new Trials();
+            stored.keySet().forEach(id -> new Slot(ofProcess, id, slowMillis).start());
+            while (!tasks.isEmpty() && now < 600 * MINUTE) {
+                Task task = tasks.remove();
+                now = task.millis();
+                task.work().run();
+            }
+        }
+    }
+
+    @Test
+    void onlyThatOneIsSetAside() {
+        play(200, MINUTE);
+
+        assertThat(stored).isEmpty();
+        assertThat(setAside).containsExactly(FATAL);
+        assertThat(now).as("the others do not take turns one by one").isLessThan(30 * MINUTE);
+    }
+
+    @Test
+    void aMessageThatNeverEndsHoldsNoOtherUpForGood() {
+        play(1, 1_000 * MINUTE);
+
+        assertThat(setAside).contains(FATAL);
+    }
+
+    private void after(long millis, Runnable work) {
+        tasks.add(new Task(now + millis, work));
+    }
+
+    /** A slot with one entity. */
+    private final class Slot implements Courier.Effects {
+
+        private final Trials trials;
+        private final String own;
+        private final long slowMillis;
+        private final Courier courier =
+                new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, now, this);
+
+        Slot(Trials trials, String own, long slowMillis) {
+            this.trials = trials;
+            this.own = own;
+            this.slowMillis = slowMillis;
+        }
+
+        void start() {
+            courier.listed(new EntityQuery.Page(revision, List.of(new EntityQuery.Appointment(own, 0))), now);
+            tick();
+        }
+
+        private void tick() {
+            courier.tick(now);
+            if (courier.size() > 0) {
+                after(1_000, this::tick);
+            }
+        }
+
+        @Override
+        public void read(EntityQuery.Due query) {
+            after(
+                    1,
+                    () -> courier.read(
+                            own, new EntityQuery.Batch(revision, List.of(stored.get(own)), Courier.NEVER), now));
+        }
+
+        @Override
+        public void write(Step step) {
+            Item item = stored.remove(own);
+            Pending.Progress next = step.settlement().next();
+            var result = new EntityCommand.Result(++revision, EntityCommand.Verdict.DONE, 0);
+            if (next != null) {
+                stored.put(own, new Item(item.name(), revision, new Pending(next, null, "", MESSAGE)));
+            } else if (step.settlement().error() != null) {
+                setAside.add(own);
+            }
+            after(1, () -> courier.written(own, result, now));
+        }
+
+        @Override
+        public void deliver(String id, Item item, Step.Settlement settlement) {
+            if (id.equals(FATAL)) {
+                after(20_000, tasks::clear);
+            } else {
+                after(slowMillis, () -> courier.delivered(id, Ending.HANDLED, now));
+            }
+        }
+
+        @Override
+        public boolean beginTrial(Object trial, int failures, long nowMillis) {
+            return trials.begin(trial, failures, nowMillis);
+        }
+
+        @Override
+        public void endTrial(Object trial) {
+            trials.end(trial);
+        }
+
+        @Override
+        public void keep(String id, boolean isKept) {}
+
+        @Override
+        public void gaveUp(String id, Item item, String why) {}
+
+        @Override
+        public void postponed(String id, String why) {}
+    }
+}
