@@ -35,7 +35,10 @@ public final class ClusterFormation implements Extension {
         public ClusterFormation createExtension(ActorSystem<?> system) {
             FormationSettings settings =
                     FormationSettings.from(system.settings().config());
-            if (settings.enabled()) {
+            // A configuration for Akka's cluster is often used with the local provider, in tests.
+            boolean isAsked = system.settings().config().getBoolean(FormationSettings.ROOT + ".enabled");
+            if (settings.enabled()
+                    && (isAsked || system.classicSystem().settings().HasCluster())) {
                 start(system, settings);
             }
             return new ClusterFormation();

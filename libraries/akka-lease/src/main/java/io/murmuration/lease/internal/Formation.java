@@ -259,12 +259,8 @@ final class Formation {
 
     private CompletionStage<Void> removed() {
         lastRecorded = List.of();
-        LOG.error(
-                "Akka's cluster has removed this node while it was paused or cut off: {}",
-                settings.recordOnly() ? "advice=restart it" : "action=this node downs itself");
-        if (!settings.recordOnly()) {
-            node.down();
-        }
+        LOG.error("Akka's cluster has removed this node while it was paused or cut off: action=this node downs itself");
+        node.down();
         return NOTHING;
     }
 

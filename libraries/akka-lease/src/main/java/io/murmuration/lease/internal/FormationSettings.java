@@ -7,6 +7,7 @@ import java.time.Duration;
 /**
  * The settings below {@code murmuration.cluster-formation}.
  *
+ * @param enabled whether this node keeps a record
  * @param recordOnly whether something else joins the cluster, such as Akka's seed nodes
  */
 record FormationSettings(boolean enabled, boolean recordOnly, Duration foundingDelay) {
@@ -14,6 +15,8 @@ record FormationSettings(boolean enabled, boolean recordOnly, Duration foundingD
     static final String ROOT = "murmuration.cluster-formation";
 
     private static final String UNTRUSTED = "akka.remote.artery.untrusted-mode";
+    private static final String RESOLVER = "akka.cluster.split-brain-resolver.";
+    private static final String LEASE_CLASS = "io.murmuration.lease.MurmurationLease";
     private static final Duration LEAST_DELAY = Duration.ofSeconds(5);
     private static final Duration MOST_DELAY = Duration.ofDays(365);
 
@@ -32,11 +35,27 @@ record FormationSettings(boolean enabled, boolean recordOnly, Duration foundingD
                     + " = on, which keeps nodes from joining:"
                     + " do not include murmuration-artery.conf, or set it to off");
         }
+        if (!enabled) {
+            return new FormationSettings(resolvesByLease(config), true, delay);
+        }
         return new FormationSettings(
-                enabled,
-                recordOnly
-                        || (enabled
-                                && !config.getList("akka.cluster.seed-nodes").isEmpty()),
-                delay);
+                true, recordOnly || !config.getList("akka.cluster.seed-nodes").isEmpty(), delay);
+    }
+
+    /**
+     * Such a node needs the records: if it misses that it was downed, it gets the lease later, and
+     * goes on as a cluster of its own.
+     */
+    private static boolean resolvesByLease(Config config) {
+        String lease = text(config, RESOLVER + "lease-majority.lease-implementation");
+        return text(config, "akka.cluster.downing-provider-class").endsWith(".SplitBrainResolverProvider")
+                && text(config, RESOLVER + "active-strategy").equals("lease-majority")
+                && !lease.isEmpty()
+                && text(config, lease + ".lease-class").equals(LEASE_CLASS)
+                && !SettingsReader.of(config).onOff(UNTRUSTED);
+    }
+
+    private static String text(Config config, String key) {
+        return config.hasPath(key) ? config.getString(key) : "";
     }
 }

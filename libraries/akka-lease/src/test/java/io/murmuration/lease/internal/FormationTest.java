@@ -280,7 +280,18 @@ class FormationTest {
     @Test
     void aMemberThatWasRemovedDuringItsPauseDownsItself() {
         ModelNode first = founder(1);
-        ModelNode second = start(2);
+        downsItselfAfterItsPause(first, start(2));
+    }
+
+    @Test
+    void soDoesOneThatOnlyRecordsItself() {
+        ModelNode first = founder(1);
+        ModelNode second = new ModelNode(2, "shop", 2, true);
+        second.join(List.of(first.self.address()));
+        downsItselfAfterItsPause(first, second);
+    }
+
+    private void downsItselfAfterItsPause(ModelNode first, ModelNode second) {
         formOneCluster(first, second);
         pass(35);
         cluster.faults().pause(second.node);
@@ -348,6 +359,20 @@ class FormationTest {
         assertThat(FormationSettings.from(enabled).recordOnly()).isFalse();
         assertThat(FormationSettings.from(seeds.withFallback(enabled)).recordOnly())
                 .isTrue();
+    }
+
+    @Test
+    void aNodeWhoseResolverUsesTheLeaseRecordsItselfWithoutASetting() {
+        Config resolver = ConfigFactory.parseString("""
+                akka.actor.provider = cluster
+                akka.cluster.downing-provider-class = "akka.cluster.sbr.SplitBrainResolverProvider"
+                akka.cluster.split-brain-resolver.active-strategy = lease-majority
+                akka.cluster.split-brain-resolver.lease-majority.lease-implementation = murmuration.lease
+                """);
+
+        assertThat(FormationSettings.from(ConfigFactory.load()).enabled()).isFalse();
+        assertThat(FormationSettings.from(ConfigFactory.load(resolver)))
+                .isEqualTo(new FormationSettings(true, true, Duration.ofSeconds(30)));
     }
 
     @Test
