@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.ConfigDocument;
 import io.murmuration.consensus.api.ConfigEdit;
 import io.murmuration.consensus.api.ConfigEvent;
@@ -8,10 +9,12 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Publication;
 import io.murmuration.consensus.api.Published;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.config.ConfigCodec;
 import io.murmuration.consensus.config.ConfigKeys;
 import io.murmuration.consensus.config.ConfigValidation;
@@ -19,6 +22,7 @@ import io.murmuration.consensus.config.StoredVersion;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.consensus.internal.client.PagedRead;
+import io.murmuration.consensus.internal.client.RangeFollower;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -148,6 +152,25 @@ public final class Config {
         return groupClient.command(() -> ConfigCodec.encode(publication), ConfigCodec::decodePublished);
     }
 
+    /**
+     * Does the same, but fails with {@link Reason#STALE_VERSION} if one of these documents exists.
+     * While a replica of an older release cannot check that, it is published without the condition.
+     */
+    @InternalApi
+    public CompletionStage<Published> publishUnlessAnyExists(Publication publication, List<String> absent) {
+        return groupClient
+                .command(() -> ConfigCodec.encode(publication, absent), ConfigCodec::decodePublished)
+                .exceptionallyCompose(failure -> !absent.isEmpty() && isNotUnderstood(failure)
+                        ? publish(publication)
+                        : CompletableFuture.failedStage(GroupClient.causeOf(failure)));
+    }
+
+    private static boolean isNotUnderstood(Throwable failure) {
+        return GroupClient.causeOf(failure) instanceof CoordinationException refused
+                && refused.outcome() == Outcome.NOT_DONE
+                && (refused.reason() == Reason.UNSUPPORTED || refused.reason() == Reason.MALFORMED);
+    }
+
     /** Publishes the content of a kept version again; returns the new version. */
     public CompletionStage<Long> rollback(String name, long toVersion) {
         return publish(ConfigEdit.restore(name, toVersion)).thenApply(Published::version);
@@ -202,6 +225,12 @@ public final class Config {
      */
     public ConfigWatch watchAll(String prefix, Consumer<ConfigEvent> watcher) {
         return watch(ConfigKeys.documents(prefix), watcher);
+    }
+
+    /** Does the same with watches of keys that the caller opens. */
+    @InternalApi
+    public ConfigWatch watchAll(String prefix, Consumer<ConfigEvent> watcher, RangeFollower.Watches watches) {
+        return new ConfigWatch(kv(), ConfigKeys.documents(prefix), watcher, watches).begin();
     }
 
     private ConfigWatch watch(KeyRange range, Consumer<ConfigEvent> watcher) {

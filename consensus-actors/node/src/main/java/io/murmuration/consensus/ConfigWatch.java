@@ -28,10 +28,14 @@ public final class ConfigWatch implements AutoCloseable {
     private final RangeFollower follower;
 
     ConfigWatch(Kv kv, KeyRange range, Consumer<ConfigEvent> watcher) {
+        this(kv, range, watcher, (spec, hears) -> kv.watch(spec, hears)::close);
+    }
+
+    ConfigWatch(Kv kv, KeyRange range, Consumer<ConfigEvent> watcher, RangeFollower.Watches watches) {
         this.kv = kv;
         this.range = range;
         this.watcher = watcher;
-        follower = new RangeFollower(kv, range, new Following());
+        follower = new RangeFollower(kv, watches, range, new Following());
     }
 
     ConfigWatch begin() {

@@ -37,7 +37,7 @@ public sealed interface CoordinationCommand {
 
     /**
      * Sends the documents whose names start with {@code prefix} to {@code watcher}, and then each
-     * change once, until {@link UnwatchConfig} or the actor stops.
+     * change once, until {@link UnwatchConfig} or the actor stops. It pauses as {@link Watch} does.
      */
     record WatchConfig(String prefix, ActorRef<ConfigEvent> watcher) implements CoordinationCommand {}
 
@@ -96,7 +96,7 @@ public sealed interface CoordinationCommand {
     /**
      * Sends the current leader to {@code observer}, and then each change of the leader or of its
      * value, until {@link Unobserve} or until the actor stops. The constructor rejects names that
-     * no election can have.
+     * no election can have. {@link Election#watchLeader} also tells when nobody leads.
      */
     record Observe(String election, ActorRef<Leader> observer) implements CoordinationCommand {
 
@@ -127,8 +127,8 @@ public sealed interface CoordinationCommand {
 
     /**
      * Delivers the items of a queue to {@code consumer}, until the handle is closed or the actor
-     * stops. Items that it has not settled are then ready for other consumers, as if never
-     * delivered.
+     * stops. Items that it has not settled are then ready for other consumers. The delivery counts
+     * only for those whose content it has read, so an item that stops each actor becomes dead.
      *
      * @param queue made by {@link Coordination#queue}. Its prefetch limits the items in the mailbox
      * @param consumer has to settle each delivery: acknowledges it, or gives it back. If the time
@@ -196,7 +196,9 @@ public sealed interface CoordinationCommand {
             implements CoordinationCommand {}
 
     /**
-     * Sends changes of keys to {@code watcher}, until {@link Unwatch} or until the actor stops.
+     * Sends changes of keys to {@code watcher}, until {@link Unwatch} or until the actor stops. The
+     * watch pauses while about 16 MiB of events wait in the actor's mailbox, and goes on from the
+     * store's history, or ends with {@link WatchEvent.Compacted}.
      *
      * @param watcher receives events in order; each revision is complete and sent once
      */

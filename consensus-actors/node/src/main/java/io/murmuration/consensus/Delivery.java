@@ -34,7 +34,7 @@ public final class Delivery {
 
     /** Returns what the producer has put. */
     public Bytes content() {
-        return claimed.item().content();
+        return claimed.read();
     }
 
     /** Returns what the producer has put, decoded as UTF-8. */

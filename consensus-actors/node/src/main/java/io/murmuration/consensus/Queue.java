@@ -1,5 +1,6 @@
 package io.murmuration.consensus;
 
+import akka.annotation.InternalApi;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.DeadItem;
@@ -190,6 +191,12 @@ public final class Queue {
      */
     public QueueConsumer consume(Consumer<Delivery> listener) {
         return new QueueConsumer(client, this, listener, null).begin();
+    }
+
+    /** Does what {@link CoordinationCommand.Consume} asks for. */
+    @InternalApi
+    public QueueConsumer consumeForActor(Consumer<Delivery> actor) {
+        return new QueueConsumer(client, this, actor, null).ofActor().begin();
     }
 
     QueueCommand.Subscribe subscribe(long session) {

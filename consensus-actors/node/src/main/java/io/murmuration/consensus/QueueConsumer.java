@@ -44,6 +44,9 @@ public final class QueueConsumer implements AutoCloseable {
     /** Why it could not register, as last logged. Used on the client's thread only. */
     private @Nullable Reason logged;
 
+    /** Whether its end counts as a failure of the items that were read and not settled. */
+    private volatile boolean failsRead;
+
     private volatile boolean closed;
     private volatile @Nullable CoordinationException problem;
 
@@ -83,6 +86,15 @@ public final class QueueConsumer implements AutoCloseable {
                         next.start();
                     }
                 }));
+        return this;
+    }
+
+    /**
+     * Makes its end count as a delivery of each item that was read and not settled. An actor that
+     * such an item has stopped cannot say so itself.
+     */
+    QueueConsumer ofActor() {
+        failsRead = true;
         return this;
     }
 
@@ -151,7 +163,8 @@ public final class QueueConsumer implements AutoCloseable {
 
     /**
      * Takes no further items, and waits for the tasks that run, if there are any. Items that were
-     * not settled are ready for other consumers again, as if never delivered.
+     * not settled are ready for other consumers again, as if never delivered. For an actor, the
+     * delivery counts if it has read the item's content.
      *
      * <p>A task of this consumer, or a callback of this node, may call this and does not wait. The
      * tasks that run keep their items until they have returned.
@@ -162,6 +175,9 @@ public final class QueueConsumer implements AutoCloseable {
     public CompletionStage<Void> stop() {
         closed = true;
         if (threads == null) {
+            if (failsRead) {
+                withCall(ConsumerCall::retryRead);
+            }
             withCall(ConsumerCall::close);
             return ended;
         }

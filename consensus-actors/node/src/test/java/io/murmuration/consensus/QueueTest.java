@@ -249,6 +249,28 @@ class QueueTest {
     }
 
     @Test
+    void anItemThatStopsEachActorBecomesDeadAndThoseBehindItDoNot() throws InterruptedException {
+        for (boolean closes : List.of(false, true)) {
+            Queue queue = coordination.queue("poison " + closes).withDeliveries(2);
+            get(queue.put(QueueItem.of("bad"), QueueItem.of("good")));
+            for (int life = 0; life < 2; life++) {
+                TestProbe<StatusReply<QueueConsumer>> handle = node.kit.createTestProbe();
+                TestProbe<Delivery> consumer = node.kit.createTestProbe();
+                coordination.manager().tell(new Consume(queue, consumer.ref(), handle.ref()));
+                assertThat(consumer.receiveMessage(LONG).text()).isEqualTo("bad");
+                if (closes) {
+                    handle.receiveMessage(LONG).getValue().close(); // as an actor does on PostStop
+                }
+                consumer.stop();
+                TestNode.await(queue::counts, counts -> counts.consumers() == 0);
+            }
+
+            assertThat(get(queue.deadItems(9))).extracting(DeadItem::text).containsExactly("bad");
+            assertThat(queue.poll(LONG)).get().returns("good", Delivery::text).returns(1, Delivery::deliveries);
+        }
+    }
+
+    @Test
     void anActorCanStopConsumingAndHearsOfBadLimits() {
         Queue queue = coordination.queue("handle");
         TestProbe<StatusReply<QueueConsumer>> handle = node.kit.createTestProbe();

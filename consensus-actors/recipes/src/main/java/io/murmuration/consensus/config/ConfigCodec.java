@@ -35,12 +35,21 @@ public final class ConfigCodec {
 
     /** Returns the command. Decode its response with {@link #decodePublished}. */
     public static byte[] encode(Publication publication) {
+        return encode(publication, List.of());
+    }
+
+    /** Does the same for a publication that is refused if one of these documents exists. */
+    public static byte[] encode(Publication publication, List<String> absent) {
         ConfigValidation.check(publication);
         return StoreFormat.encode(PUBLISH, out -> {
             out.key(Bytes.of(publication.who()))
                     .u1(publication.keep())
                     .u1(publication.edits().size());
             publication.edits().forEach(edit -> write(edit, out));
+            if (!absent.isEmpty()) {
+                out.i4(absent.size());
+                absent.forEach(name -> out.key(Bytes.of(name)));
+            }
         });
     }
 
@@ -59,10 +68,21 @@ public final class ConfigCodec {
         String who = input.name();
         int keep = input.u1();
         List<ConfigEdit> edits = input.list(input.u1(), ConfigCodec::edit);
-        input.end();
         Publication publication = new Publication(edits, who, keep);
         ConfigValidation.check(publication);
         return publication;
+    }
+
+    /** Reads the rest of the command: the documents that must not exist. */
+    static List<String> readAbsent(Input input) {
+        List<String> absent = List.of();
+        if (input.hasMore()) {
+            absent = input.list(input.count(2 * ConfigValidation.EDITS, "absent documents"), Input::name);
+            Input.check(!absent.isEmpty(), "the list of absent documents is empty");
+            absent.forEach(ConfigValidation::checkName);
+        }
+        input.end();
+        return absent;
     }
 
     private static ConfigEdit edit(Input input) {

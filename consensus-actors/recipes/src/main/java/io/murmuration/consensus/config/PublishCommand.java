@@ -1,9 +1,11 @@
 package io.murmuration.consensus.config;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Publication;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Output;
 import io.murmuration.consensus.command.RequiredRights;
@@ -14,23 +16,29 @@ import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.machine.KeyStore;
 import io.murmuration.consensus.machine.Reserve;
 import java.time.Instant;
+import java.util.List;
 
-/** Publishes configuration: makes the changes that {@link ConfigPublisher} computes. */
-public record PublishCommand(Publication publication, KeyStore keys) implements StoreCommand {
+/**
+ * Publishes configuration: makes the changes that {@link ConfigPublisher} computes.
+ *
+ * @param absent documents that must not exist
+ */
+public record PublishCommand(Publication publication, List<String> absent, KeyStore keys) implements StoreCommand {
 
     public PublishCommand(Input in, KeyStore keys) {
-        this(ConfigCodec.readPublication(in), keys);
+        this(ConfigCodec.readPublication(in), ConfigCodec.readAbsent(in), keys);
     }
 
     @Override
     public int level() {
-        return FeatureLevel.LOCKS;
+        return absent.isEmpty() ? FeatureLevel.LOCKS : FeatureLevel.ABSENT_DOCUMENTS;
     }
 
     @Override
     public RequiredRights needs() {
         RequiredRights needs = new RequiredRights("publish configuration");
         publication.edits().forEach(edit -> needs.write(KeyRange.single(ConfigKeys.document(edit.name()))));
+        absent.forEach(name -> needs.read(KeyRange.single(ConfigKeys.document(name))));
         return needs;
     }
 
@@ -64,6 +72,12 @@ public record PublishCommand(Publication publication, KeyStore keys) implements 
     }
 
     private ConfigChanges plan(long wallMillis) {
+        for (String name : absent) {
+            if (keys.get(ConfigKeys.document(name)) != null) {
+                throw CoordinationException.refused(
+                        Reason.STALE_VERSION, "document '" + name + "' was created meanwhile: try again");
+            }
+        }
         return ConfigPublisher.plan(keys, publication, Instant.ofEpochMilli(wallMillis), keys.revision() + 1);
     }
 

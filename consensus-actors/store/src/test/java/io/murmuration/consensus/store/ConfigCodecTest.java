@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.ConfigEdit;
 import io.murmuration.consensus.api.ConfigOrigin;
 import io.murmuration.consensus.api.Publication;
 import io.murmuration.consensus.command.Input;
@@ -14,6 +15,7 @@ import io.murmuration.consensus.command.StoreFormat;
 import io.murmuration.consensus.config.ConfigCodec;
 import io.murmuration.consensus.config.PublishCommand;
 import io.murmuration.consensus.config.StoredVersion;
+import io.murmuration.consensus.machine.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -91,5 +93,17 @@ class ConfigCodecTest {
             refused += fine ? 0 : 1;
         }
         assertThat(refused).isBetween(1_000, 19_000);
+    }
+
+    @Test
+    void absentDocumentsFollowTheEditsAndNeedTheirLevel() {
+        Publication publication = Publication.by("", ConfigEdit.set("a", "x"));
+        byte[] plain = ConfigCodec.encode(publication);
+        byte[] guarded = ConfigCodec.encode(publication, List.of("b"));
+
+        assertThat(HexFormat.of().formatHex(guarded))
+                .isEqualTo(HexFormat.of().formatHex(plain) + "00000001" + "000162");
+        assertThat(Stores.fresh().levelOf(ByteBuffer.wrap(plain))).isEqualTo(FeatureLevel.LOCKS);
+        assertThat(Stores.fresh().levelOf(ByteBuffer.wrap(guarded))).isEqualTo(FeatureLevel.ABSENT_DOCUMENTS);
     }
 }

@@ -64,11 +64,12 @@ public final class RangeFollower implements Listening {
 
     /** Makes a follower that does nothing until {@link #start}. */
     public RangeFollower(Kv kv, KeyRange range, Copy copy) {
-        this(
-                (spec, watcher) -> kv.watch(spec, watcher)::close,
-                work -> kv.timing().forCallbacks().again(PAUSE, work),
-                range,
-                copy);
+        this(kv, (spec, watcher) -> kv.watch(spec, watcher)::close, range, copy);
+    }
+
+    /** Does the same with other watches. */
+    public RangeFollower(Kv kv, Watches watches, KeyRange range, Copy copy) {
+        this(watches, work -> kv.timing().forCallbacks().again(PAUSE, work), range, copy);
     }
 
     /**

@@ -1,15 +1,20 @@
 package io.murmuration.consensus.internal.manager;
 
 import akka.Done;
+import akka.actor.ActorRefWithCell;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.FunctionRef;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.pattern.StatusReply;
 import io.murmuration.consensus.Candidacy;
+import io.murmuration.consensus.ConfigWatch;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationCommand;
 import io.murmuration.consensus.CoordinationCommand.AcquireLock;
@@ -44,7 +49,6 @@ import io.murmuration.consensus.Leader;
 import io.murmuration.consensus.Leadership;
 import io.murmuration.consensus.QueueConsumer;
 import io.murmuration.consensus.Session;
-import io.murmuration.consensus.WatchHandle;
 import io.murmuration.consensus.api.ConfigEvent;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.QueueItem;
@@ -53,9 +57,12 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.lock.LockOwner;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -74,6 +81,7 @@ public final class ManagerActor extends AbstractBehavior<CoordinationCommand> {
     private final Subscriptions<Leader> leaderObservers = new Subscriptions<>();
     private final Subscriptions<CoordinationEvent> eventSubscribers = new Subscriptions<>();
     private final Subscriptions<Delivery> queueConsumers = new Subscriptions<>();
+    private final Map<ActorRef<?>, WatchPacer> pacers = new HashMap<>();
 
     private ManagerActor(ActorContext<CoordinationCommand> context, Coordination coordination) {
         super(context);
@@ -179,7 +187,7 @@ public final class ManagerActor extends AbstractBehavior<CoordinationCommand> {
     private Behavior<CoordinationCommand> onConsume(Consume consume) {
         ActorRef<Delivery> actor = consume.consumer();
         try {
-            QueueConsumer consumer = consume.queue().consume(actor::tell);
+            QueueConsumer consumer = consume.queue().consumeForActor(actor::tell);
             getContext().watch(actor);
             queueConsumers.add(actor, consumer::close, consumer::isClosed);
             consume.replyTo().tell(StatusReply.success(consumer));
@@ -260,17 +268,36 @@ public final class ManagerActor extends AbstractBehavior<CoordinationCommand> {
     }
 
     private Behavior<CoordinationCommand> onWatch(Watch watch) {
-        WatchHandle handle = coordination.kv().watch(watch.spec(), watch.watcher()::tell);
+        WatchPacer.Paced handle = pacerOf(watch.watcher()).watch(watch.spec(), watch.watcher()::tell, true);
         getContext().watch(watch.watcher());
         keyWatches.add(watch.watcher(), handle::close, handle::isOver);
         return this;
     }
 
     private Behavior<CoordinationCommand> onWatchConfig(WatchConfig watch) {
-        return begin(
-                configWatches,
-                watch.watcher(),
-                coordination.config().watchAll(watch.prefix(), watch.watcher()::tell)::close);
+        WatchPacer pacer = pacerOf(watch.watcher());
+        ConfigWatch documents = coordination
+                .config()
+                .watchAll(watch.prefix(), watch.watcher()::tell, (spec, watcher) -> pacer.watch(spec, watcher, false));
+        return begin(configWatches, watch.watcher(), documents::close);
+    }
+
+    private WatchPacer pacerOf(ActorRef<?> watcher) {
+        return pacers.computeIfAbsent(
+                watcher, actor -> new WatchPacer(kv(), actor.path().toStringWithoutAddress(), mailboxOf(actor)));
+    }
+
+    /** A message adapter is a child of its actor, and has no mailbox of its own. */
+    private IntSupplier mailboxOf(ActorRef<?> watcher) {
+        akka.actor.ActorRef actor = Adapter.toClassic(watcher);
+        if (actor instanceof FunctionRef) {
+            ExtendedActorSystem system =
+                    (ExtendedActorSystem) getContext().getSystem().classicSystem();
+            actor = system.provider().resolveActorRef(actor.path().parent());
+        }
+        return actor instanceof ActorRefWithCell local
+                ? () -> local.underlying().numberOfMessages()
+                : () -> 0;
     }
 
     private Behavior<CoordinationCommand> onSubscribe(Subscribe subscribe) {
@@ -295,6 +322,7 @@ public final class ManagerActor extends AbstractBehavior<CoordinationCommand> {
 
     private Behavior<CoordinationCommand> onTerminated(Terminated terminated) {
         ActorRef<Void> ended = terminated.getRef();
+        pacers.remove(ended);
         keyWatches.end(ended.unsafeUpcast());
         configWatches.end(ended.unsafeUpcast());
         leaderObservers.end(ended.unsafeUpcast());

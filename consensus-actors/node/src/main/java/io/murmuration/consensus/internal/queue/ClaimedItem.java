@@ -20,6 +20,7 @@ public final class ClaimedItem {
     private final List<Runnable> listeners = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean lost;
+    private volatile boolean read;
 
     ClaimedItem(ConsumerCall consumer, Claim claim, QueuedItem item, Bytes key) {
         this.consumer = consumer;
@@ -34,6 +35,16 @@ public final class ClaimedItem {
 
     public QueuedItem item() {
         return item;
+    }
+
+    /** Returns the content, and notes that work on the item has begun. */
+    public Bytes read() {
+        read = true;
+        return item.content();
+    }
+
+    boolean wasRead() {
+        return read;
     }
 
     /** Returns the key that exists in the store while the claim lasts. */

@@ -85,6 +85,13 @@ public final class ConsumerCall implements Subscription.Effects {
         subscription.drain();
     }
 
+    /** Gives back the items that were read and not settled, so that their deliveries count. */
+    public void retryRead() {
+        claimed.values().stream()
+                .filter(ClaimedItem::wasRead)
+                .forEach(item -> item.settle(new Settlement(item.claim(), QueueCommand.Action.RETRY, 0)));
+    }
+
     /** Removes the consumer. */
     public void close() {
         requests.run(subscription::close);
