@@ -219,8 +219,6 @@ public final class ConfigService implements Extension {
      * the check is repeated.
      *
      * <p>A new schema publishes its document again, unchanged, and is refused if that does not fit.
-     * Only if a document and its first schema are created at the same moment by two publishers, the
-     * document may not fit; its next publication is checked.
      */
     public CompletionStage<Published> publish(Publication publication) {
         return publish(publication, true);
@@ -238,7 +236,7 @@ public final class ConfigService implements Extension {
             return CompletableFuture.failedStage(refused);
         }
         return check.check(refuseRollouts)
-                .thenCompose(checked -> config().publish(checked))
+                .thenCompose(checked -> config().publishUnlessAnyExists(checked, check.absent()))
                 .thenApply(published -> new Published(
                         published.revision(),
                         published.versions().subList(0, publication.edits().size())))

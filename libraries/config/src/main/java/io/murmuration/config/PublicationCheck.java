@@ -33,11 +33,12 @@ import org.jspecify.annotations.Nullable;
  * Checks a publication against schemas and validators, and returns one that fails if a schema has
  * changed meanwhile.
  *
- * <p>A publication can only depend on versions of documents that it edits. So each new schema
+ * <p>A publication can depend on versions only of documents that it edits. So each new schema
  * publishes its document again, unchanged, as a new version: whoever has checked against the old
  * schema expects the version before, and fails. All is read at once; a schema that was read at an
  * earlier revision than that of the document's version may be outdated, and fails the check. The
- * first version of a document publishes the schema again instead.
+ * first version of a document publishes the schema again instead. If the other of the two does not
+ * exist either, the publication requires that it is still {@link #absent}.
  */
 final class PublicationCheck {
 
@@ -96,6 +97,23 @@ final class PublicationCheck {
     boolean isExpected() {
         return publication.edits().stream()
                 .allMatch(edit -> edit.expected() == ConfigEdit.ANY || edit.expected() == version(edit.name()));
+    }
+
+    /** Returns the documents that must still not exist, after the check has completed. */
+    List<String> absent() {
+        TreeSet<String> others = new TreeSet<>();
+        next.forEach((name, content) -> {
+            if (content.isPresent()) {
+                ConfigService.documentOf(name).ifPresent(others::add);
+                if (version(name) == 0) {
+                    others.add(ConfigService.schemaOf(name));
+                }
+            }
+        });
+        return others.stream()
+                .filter(name -> version(name) == 0 && !edits.containsKey(name))
+                .filter(name -> Bytes.of(name).size() <= ConfigValidation.NAME_BYTES)
+                .toList();
     }
 
     private CompletionStage<Void> read(Iterable<String> names) {

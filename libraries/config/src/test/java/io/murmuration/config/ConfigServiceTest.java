@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,35 @@ class ConfigServiceTest {
         assertThat(refused(cluster, config.publish(ConfigEdit.set("limits", "{\"max\": 99}")))
                         .getMessage())
                 .contains("/max");
+    }
+
+    @Test
+    void aNewDocumentAndItsFirstSchemaThatDoNotFitAreNotBothPublished(Cluster cluster) {
+        ConfigEdit document = ConfigEdit.set("one", "{\"max\": 99}");
+        assertThat(refusedAfter(cluster, document, ConfigEdit.set("one.schema.json", SCHEMA)))
+                .hasMessageContaining("/max");
+
+        ConfigEdit schema = ConfigEdit.set("two.schema.json", SCHEMA);
+        assertThat(refusedAfter(cluster, schema, ConfigEdit.set("two", "{\"max\": 99}")))
+                .hasMessageContaining("/max");
+    }
+
+    /** Publishes {@code other} between the check of an edit and its publication. */
+    private static CoordinationException refusedAfter(Cluster cluster, ConfigEdit edit, ConfigEdit other) {
+        CompletableFuture<Void> checked = new CompletableFuture<>();
+        CompletableFuture<Void> overtaken = new CompletableFuture<>();
+        config(cluster.node(1)).addValidator(edit.name(), content -> {
+            checked.complete(null);
+            overtaken.join();
+        });
+        CompletionStage<Published> late = config(cluster.node(1)).publish(edit);
+        try {
+            cluster.await(checked);
+            cluster.await(config(cluster.node(2)).publish(other));
+        } finally {
+            overtaken.complete(null);
+        }
+        return refused(cluster, late);
     }
 
     @Test
