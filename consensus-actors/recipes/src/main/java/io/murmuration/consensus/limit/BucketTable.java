@@ -3,7 +3,10 @@ package io.murmuration.consensus.limit;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
+import io.murmuration.consensus.api.RateLimit;
 import io.murmuration.consensus.command.NamedKeys;
+import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +23,8 @@ public final class BucketTable {
 
     private record Due(long nanos, Bytes key) implements Comparable<Due> {
 
-        static Due of(TokenBucket bucket, Bytes key) {
-            long full = bucket.atNanos() + bucket.nanosUntil(bucket.limit().burst());
-            return new Due((full / SECOND + 2) * SECOND, key);
+        static Due of(StoredBucket bucket, Bytes key) {
+            return new Due((bucket.fullNanos() / SECOND + 2) * SECOND, key);
         }
 
         @Override
@@ -37,7 +39,7 @@ public final class BucketTable {
     public BucketTable(KeyStore keys) {
         this.keys = keys;
         keys.scan(KeyRange.prefix(Bytes.of(NamedKeys.LIMIT.prefix())), entry -> {
-            due.add(Due.of(TokenBucket.of(entry.value()), entry.key()));
+            due.add(Due.of(StoredBucket.of(entry.value()), entry.key()));
             return true;
         });
     }
@@ -46,35 +48,43 @@ public final class BucketTable {
         return keys.get(key) != null;
     }
 
-    Take.Taken take(Bytes key, Take take, long nowNanos) {
+    Take.Taken take(Bytes key, Take take, Applied at) {
         KeyValue entry = keys.get(key);
         if (entry == null) {
-            keys.reserve(1, (long) key.size() + TokenBucket.BYTES);
+            keys.reserve(1, (long) key.size() + StoredBucket.BYTES);
         }
-        TokenBucket stored = entry == null ? new TokenBucket(take.limit(), nowNanos, 0) : TokenBucket.of(entry.value());
-        TokenBucket before = stored.at(nowNanos, take.limit());
-        TokenBucket bucket = before;
+        StoredBucket stored = entry == null
+                ? new StoredBucket(new TokenBucket(take.limit(), at.logNanos(), 0), null)
+                : StoredBucket.of(entry.value());
+        StoredBucket before = at.level() < FeatureLevel.LOWERED_LIMITS
+                ? new StoredBucket(stored.current().at(at.logNanos(), take.limit()), null)
+                : stored.at(at.logNanos(), take.limit());
+        StoredBucket bucket = before;
         List<Long> waits = new ArrayList<>();
         for (Take.Ask ask : take.asks()) {
-            long wait = bucket.nanosUntil(ask.permits());
+            long wait = bucket.current().nanosUntil(ask.permits());
             waits.add(wait);
             if (wait <= ask.patienceNanos()) {
                 bucket = bucket.without(ask.permits());
             }
         }
-        long batch = Math.min(take.batch(), bucket.available());
+        long batch = Math.min(take.batch(), bucket.current().available());
         bucket = bucket.without(batch);
-        if (bucket.equals(before)) {
+        RateLimit last = stored.current().limit();
+        double missing = bucket.current().missing();
+        // A bucket that is lowered is stored also on a refusal, as it fills from that moment on.
+        boolean isLowered = before.former() != null && !last.equals(take.limit());
+        if (bucket.equals(before) && !isLowered) {
             // A refusal changes nothing. If the bucket gains faster than the caller's limit, the
             // caller is told what takes as long at its own rate.
-            double share = TokenBucket.gainedIn(take.limit(), SECOND) / TokenBucket.gainedIn(stored.limit(), SECOND);
-            double excess = Math.max(0, before.missing() - take.limit().burst());
-            return new Take.Taken(waits, 0, before.missing() - excess * Math.max(0, 1 - share));
+            double share = TokenBucket.gainedIn(take.limit(), SECOND) / TokenBucket.gainedIn(last, SECOND);
+            double excess = Math.max(0, missing - take.limit().burst());
+            return new Take.Taken(waits, 0, missing - excess * Math.max(0, 1 - share));
         }
         due.remove(Due.of(stored, key));
         due.add(Due.of(bucket, key));
         keys.put(key, bucket.encode(), 0);
-        return new Take.Taken(waits, batch, bucket.missing());
+        return new Take.Taken(waits, batch, missing);
     }
 
     /** Returns the log time at which the next key is deleted; {@link Long#MAX_VALUE} = never. */

@@ -40,12 +40,12 @@ public final class TakeCommand implements StoreCommand {
         // Its place among those that are due takes as much as that of a key in its session.
         return buckets.has(key)
                 ? Growth.NONE
-                : Growth.of(Growth.ofKey(key.size(), TokenBucket.BYTES, true), Reserve.LIMITS);
+                : Growth.of(Growth.ofKey(key.size(), StoredBucket.BYTES, true), Reserve.LIMITS);
     }
 
     @Override
     public void apply(Applied at, Output answer) {
-        Take.Taken taken = buckets.take(key, take, at.logNanos());
+        Take.Taken taken = buckets.take(key, take, at);
         answer.i4(taken.waitsNanos().size());
         taken.waitsNanos().forEach(answer::i8);
         answer.i8(taken.batch()).i8(Double.doubleToLongBits(taken.missing()));

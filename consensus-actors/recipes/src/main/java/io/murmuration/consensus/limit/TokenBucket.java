@@ -1,26 +1,19 @@
 package io.murmuration.consensus.limit;
 
-import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.RateLimit;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.command.Input;
 import io.murmuration.consensus.command.Output;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * A token bucket at one time. Its key has, big-endian: 1 format, 8 time, 8 missing permits, and 8
- * each for permits, period and burst. Java computes with doubles in the same way everywhere.
+ * A token bucket at one time. Java computes with doubles in the same way everywhere.
  *
  * @param missing permits that a full bucket has more; above the burst if some are promised to
  *     callers who wait
  */
 record TokenBucket(RateLimit limit, long atNanos, double missing) {
-
-    static final int BYTES = 41;
-
-    private static final int FORMAT = 1;
 
     /** Differences of times do not overflow up to here: 73 years. */
     private static final long FARTHEST_NANOS = Long.MAX_VALUE / 4;
@@ -32,6 +25,19 @@ record TokenBucket(RateLimit limit, long atNanos, double missing) {
     TokenBucket at(long nowNanos, RateLimit next) {
         double gained = Math.max(gainedIn(limit, nowNanos - atNanos), gainedIn(next, nowNanos - atNanos));
         return new TokenBucket(next, nowNanos, Math.max(0, missing - gained));
+    }
+
+    TokenBucket with(RateLimit other) {
+        return new TokenBucket(other, atNanos, missing);
+    }
+
+    /**
+     * Returns what a bucket with another limit misses in its place. At worst that one is empty when
+     * the callers who wait have got their permits.
+     */
+    double missingUnder(RateLimit next) {
+        double share = Math.min(1, gainedIn(next, 1) / gainedIn(limit, 1));
+        return Math.min(missing, next.burst() + Math.max(0, missing - limit.burst()) * share);
     }
 
     static double gainedIn(RateLimit limit, long nanos) {
@@ -67,18 +73,5 @@ record TokenBucket(RateLimit limit, long atNanos, double missing) {
 
     static Output write(RateLimit limit, Output out) {
         return out.i8(limit.permits()).i8(limit.period().toNanos()).i8(limit.burst());
-    }
-
-    static TokenBucket of(Bytes value) {
-        Input in = new Input(ByteBuffer.wrap(value.toArray()));
-        Input.check(in.u1() == FORMAT, "a token bucket is damaged, or from a newer release");
-        long atNanos = in.i8();
-        double missing = Double.longBitsToDouble(in.i8());
-        return new TokenBucket(readLimit(in), atNanos, missing);
-    }
-
-    Bytes encode() {
-        return write(limit, new Output(BYTES).u1(FORMAT).i8(atNanos).i8(Double.doubleToLongBits(missing)))
-                .toValue();
     }
 }

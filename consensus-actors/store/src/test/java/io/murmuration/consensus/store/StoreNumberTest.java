@@ -32,13 +32,14 @@ class StoreNumberTest {
     private static final Take.Ask ONE = new Take.Ask(1, 0);
 
     private Store store = Stores.fresh();
+    private int level = FeatureLevel.NEWEST;
 
     private Result change(NumberChange.Operation operation, String name, long operand, long expected) {
         return Result.decode(Stores.apply(store, new NumberChange(operation, name, operand, expected).encode()));
     }
 
     private List<Long> waits(String name, long nanos, RateLimit limit, Take.Ask... asks) {
-        Applied at = new Applied(1, nanos, 0, 0);
+        Applied at = new Applied(1, nanos, 0, 0, level);
         if (store.dueNanos() <= nanos) {
             store.elapsed(at);
         }
@@ -121,7 +122,40 @@ class StoreNumberTest {
     }
 
     @Test
-    void anotherLimitHoldsFromItsFirstCallOnAndDoesNotFillTheBucket() {
+    void aLowerLimitBeginsWithAnEmptyBucketAtWorst() {
+        RateLimit low = RateLimit.of(10, Duration.ofMinutes(1));
+        waits("b", 0, RateLimit.of(10_000, Duration.ofHours(1)), new Take.Ask(10_000, 0));
+
+        assertThat(waits("b", 0, low, ONE)).containsExactly(6 * SECOND);
+        store = Stores.restored(Stores.drain(store.freeze()), Bounds.INITIAL);
+        assertThat(waits("b", 6 * SECOND, low, ONE, ONE)).containsExactly(0L, 6 * SECOND);
+        assertThat(waits("b", 6 * SECOND, RateLimit.of(1, Duration.ofMinutes(1)), ONE))
+                .containsExactly(60 * SECOND);
+    }
+
+    @Test
+    void aLowerLimitComesAfterThoseWhoWaitAndNoLater() {
+        Take.Ask all = new Take.Ask(1_000, 9 * SECOND);
+        waits("b", 0, RateLimit.perSecond(1_000), all, all, all);
+
+        assertThat(waits("b", 0, RateLimit.perSecond(1), ONE)).containsExactly(3 * SECOND);
+    }
+
+    @Test
+    void callsWithALowerLimitGiveNoPermitsBackToTheHigherOne() {
+        RateLimit high = RateLimit.of(1_000, Duration.ofSeconds(1_000));
+        waits("b", 0, high, new Take.Ask(1_000, 0));
+        assertThat(waits("b", 0, high.withBurst(1), ONE)).containsExactly(SECOND);
+        assertThat(waits("b", SECOND, high.withBurst(1), ONE)).containsExactly(0L);
+
+        assertThat(waits("b", 100 * SECOND, high, new Take.Ask(99, 0), ONE)).containsExactly(0L, SECOND);
+        store.elapsed(new Applied(1, store.dueNanos(), 0, 0));
+        assertThat(Stores.keys(store)).isEmpty();
+    }
+
+    @Test
+    void whatAHigherLimitTookCountsInFullAtAnOlderLevel() {
+        level = FeatureLevel.SITES;
         waits("b", 0, RateLimit.of(100, Duration.ofDays(1)), new Take.Ask(100, 0));
 
         assertThat(waits("b", 0, RateLimit.perSecond(10), ONE)).containsExactly(91 * SECOND / 10);
