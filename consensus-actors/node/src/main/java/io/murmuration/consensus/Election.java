@@ -21,6 +21,7 @@ import io.murmuration.consensus.lock.LockValidation;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -173,10 +174,19 @@ public final class Election {
 
     /**
      * Passes the current leader to {@code observer}, and then each change of the leader or of its
-     * value. The observer is called on this node's client thread and must not block there.
+     * value. The observer is called on this node's client thread and must not block there. It is
+     * not called when a leader goes without a successor; {@link #watchLeader} tells that too.
      */
     public Observation observe(Consumer<Leader> observer) {
-        ElectionWatch watch = follow(workers.electionContext().store(), name, observer);
+        return watchLeader(leader -> leader.ifPresent(observer));
+    }
+
+    /**
+     * Does what {@link #observe} does, and passes an empty value whenever nobody leads, also at the
+     * start.
+     */
+    public Observation watchLeader(Consumer<Optional<Leader>> watcher) {
+        ElectionWatch watch = watch(workers.electionContext().store(), name, watcher);
         return watch::close;
     }
 
@@ -196,32 +206,36 @@ public final class Election {
 
     @InternalApi
     public static ElectionWatch follow(GroupClient store, String election, Consumer<Leader> observer) {
-        return ElectionWatch.of(new Kv(store), prefix(election), new Following(election, observer));
+        return watch(store, election, leader -> leader.ifPresent(observer));
     }
 
-    /** Passes each leader to the observer once. */
+    private static ElectionWatch watch(GroupClient store, String election, Consumer<Optional<Leader>> watcher) {
+        return ElectionWatch.of(new Kv(store), prefix(election), new Following(election, watcher));
+    }
+
+    /** Passes each leader, and each time without one, to the observer once. */
     private static final class Following implements Consumer<Collection<LockEntry>> {
 
         private final String election;
-        private final Consumer<Leader> observer;
-        private @Nullable Leader last;
+        private final Consumer<Optional<Leader>> observer;
+        private Optional<Leader> last = Optional.empty();
+        private boolean told;
 
-        Following(String election, Consumer<Leader> observer) {
+        Following(String election, Consumer<Optional<Leader>> observer) {
             this.election = election;
             this.observer = observer;
         }
 
         @Override
         public void accept(Collection<LockEntry> queue) {
-            for (LockEntry entry : queue) {
-                if (entry.isHeld()) {
-                    Leader leader = new Leader(election, entry.token(), entry.node(), entry.value());
-                    if (!leader.equals(last)) {
-                        last = leader;
-                        ListenerCalls.tell(observer, leader);
-                    }
-                    return;
-                }
+            Optional<Leader> leader = queue.stream()
+                    .filter(LockEntry::isHeld)
+                    .findFirst()
+                    .map(entry -> new Leader(election, entry.token(), entry.node(), entry.value()));
+            if (!told || !leader.equals(last)) {
+                told = true;
+                last = leader;
+                ListenerCalls.tell(observer, leader);
             }
         }
     }

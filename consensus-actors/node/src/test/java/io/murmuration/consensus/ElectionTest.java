@@ -17,6 +17,7 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.lock.LockEntry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -153,6 +154,21 @@ class ElectionTest {
             assertThat(next(heard.leaders).value().utf8()).isEqualTo("one");
             assertThat(next(heard.leaders).value().utf8()).isEqualTo("two");
         }
+        observation.close();
+    }
+
+    @Test
+    void aWatcherIsToldWhenNobodyLeads() throws InterruptedException {
+        Election election = node.coordination.election("vacant");
+        BlockingQueue<Optional<Leader>> told = new LinkedBlockingQueue<>();
+        Election.Observation observation = election.watchLeader(told::add);
+        assertThat(next(told)).isEmpty();
+        Candidacy candidacy = election.campaign("one", new Heard());
+        assertThat(next(told)).map(Leader::value).contains(Bytes.of("one"));
+
+        get(candidacy.withdraw());
+
+        assertThat(next(told)).isEmpty();
         observation.close();
     }
 
