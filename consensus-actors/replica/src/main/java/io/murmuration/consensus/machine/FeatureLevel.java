@@ -115,9 +115,6 @@ public final class FeatureLevel {
     /** Entities store states, reminders and messages. */
     public static final int ENTITIES = 16;
 
-    /** The positions of durable topics continue at the wall clock if writes may have been lost. */
-    public static final int CLOCK_POSITIONS = 16;
-
     /** A lower rate limit does not wait for the permits that a higher one has handed out. */
     public static final int LOWERED_LIMITS = 16;
 

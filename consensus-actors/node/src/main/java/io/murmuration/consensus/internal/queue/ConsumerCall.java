@@ -87,9 +87,11 @@ public final class ConsumerCall implements Subscription.Effects {
 
     /** Gives back the items that were read and not settled, so that their deliveries count. */
     public void retryRead() {
-        claimed.values().stream()
-                .filter(ClaimedItem::wasRead)
-                .forEach(item -> item.settle(new Settlement(item.claim(), QueueCommand.Action.RETRY, 0)));
+        for (ClaimedItem item : List.copyOf(claimed.values())) {
+            if (item.wasRead()) {
+                subscription.settle(new Settlement(item.claim(), QueueCommand.Action.RETRY, 0), requests.nowNanos());
+            }
+        }
     }
 
     /** Removes the consumer. */
