@@ -2,6 +2,7 @@ package io.murmuration.gossip.crdt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmuration.gossip.crdt.Message.Abridged;
 import io.murmuration.gossip.crdt.Message.Absent;
 import io.murmuration.gossip.crdt.Message.Compare;
 import io.murmuration.gossip.crdt.Message.Delta;
@@ -31,6 +32,7 @@ final class Codec {
     private static final int PAGE = 5;
     private static final int PAGE_ACK = 6;
     private static final int ABSENT = 7;
+    private static final int ABRIDGED = 8;
 
     /** The limit for births and the numbers of writes, far from an overflow. */
     private static final long MAX_NUMBER = 1L << 62;
@@ -74,6 +76,9 @@ final class Codec {
             put(delta.entries()).putNumber(delta.totals().size());
             delta.totals().forEach((name, total) -> put(name).putLong(total));
             putNumber(delta.asks() ? 1 : 0).put(delta.standing());
+        } else if (message instanceof Abridged abridged) {
+            putNumber(ABRIDGED).put(abridged.after()).put(abridged.upTo());
+            putLong(abridged.hash()).put(abridged.rest());
         } else if (message instanceof Page page) {
             putNumber(PAGE).putLong(page.transfer()).putNumber(page.index()).putNumber(page.count());
             put(page.bytes().duplicate());
@@ -90,10 +95,21 @@ final class Codec {
             case PUSH -> push();
             case REQUEST -> new Request(context());
             case DELTA -> delta();
+            case ABRIDGED -> abridged();
             case PAGE -> page();
             case PAGE_ACK -> new PageAck(bytes.getLong(), (int) number(Transfers.MAX_PAGES));
             default -> throw new IllegalArgumentException("unknown type of message: " + type);
         };
+    }
+
+    private Abridged abridged() {
+        Writer after = writer();
+        Writer upTo = writer();
+        require(after.compareTo(upTo) < 0, "a range of writers is empty");
+        long hash = bytes.getLong();
+        long type = number(Byte.MAX_VALUE);
+        require(type == REQUEST || type == DELTA, "an abridged message has no context");
+        return new Abridged(after, upTo, hash, type == REQUEST ? new Request(context()) : delta());
     }
 
     private Push push() {
@@ -133,8 +149,8 @@ final class Codec {
     /** Milestone 3 ends its messages before this. */
     private void put(Standing standing) {
         if (standing.isKnown()) {
-            putNumber(standing.members()).putNumber((standing.hasCopy() ? 1 : 0) | (standing.leaves() ? 2 : 0));
-            putNumber(standing.apart());
+            int flags = (standing.hasCopy() ? 1 : 0) | (standing.leaves() ? 2 : 0) | (standing.expands() ? 4 : 0);
+            putNumber(standing.members()).putNumber(flags).putNumber(standing.apart());
         }
     }
 
@@ -142,7 +158,7 @@ final class Codec {
         int members = bytes.hasRemaining() ? (int) number(Integer.MAX_VALUE) : 0;
         long flags = members > 0 ? number(Long.MAX_VALUE) : 0;
         int apart = members > 0 ? (int) number(Integer.MAX_VALUE) : 0;
-        return new Standing((flags & 1) != 0, (flags & 2) != 0, members, apart);
+        return new Standing((flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0, members, apart);
     }
 
     private Page page() {

@@ -36,41 +36,6 @@ final class Counters {
     /** The one process that may fold the shares of a writer into its own. */
     record Ownership(Writer writer, Peer owner) {}
 
-    /**
-     * What the sum of a share refers to.
-     *
-     * @param began the number of the write with which the sum began
-     * @param removedUpTo the number of the last write that a removal has seen; 0 if none
-     * @param removed all that was added up to that write, which the sum leaves out
-     */
-    private record Basis(long began, long removedUpTo, long removed) {
-
-        static Basis of(Entry share) {
-            long[] numbers = numbers(share.value(), 3);
-            return new Basis(numbers[0], numbers[1], numbers[2]);
-        }
-
-        /** Returns the basis after these removals, of which the one that has seen most counts. */
-        Basis after(List<Entry> removals) {
-            Basis basis = this;
-            for (Entry removal : removals) {
-                long[] seen = numbers(removal.value(), 2);
-                if (seen[0] >= began && seen[0] > basis.removedUpTo) {
-                    basis = new Basis(began, seen[0], seen[1]);
-                }
-            }
-            return basis;
-        }
-
-        long sumOf(Entry share) {
-            return share.number() + of(share).removed - removed;
-        }
-
-        String value() {
-            return text(began) + " " + text(removedUpTo) + " " + text(removed);
-        }
-    }
-
     private final Writes writes;
     private @Nullable Peer self;
 
@@ -100,7 +65,8 @@ final class Counters {
     void add(Name name, long amount, long nowNanos) {
         Entry share = shareWith(name, amount);
         writes.checkRoom(replica().entries(name, share.key()), share);
-        addTo(name, amount, List.of(), nowNanos);
+        own(nowNanos);
+        writeShare(shareWith(name, amount), List.of(), nowNanos);
     }
 
     /** Returns the value of a counter, without what removals have seen of its shares. */
@@ -109,22 +75,19 @@ final class Counters {
         if (!replica().keys(REMOVALS).isEmpty()) {
             for (List<Entry> entries : replica().keys(name).values()) {
                 Entry share = entries.get(0);
-                List<Entry> removals = replica().entries(REMOVALS, share.key() + " " + name.text());
-                count += Basis.of(share).after(removals).sumOf(share) - share.number();
+                count += afterRemovals(share).sumOf(share) - share.number();
             }
         }
         return count;
     }
 
-    boolean hasRemovals(Writer writer) {
-        return !removalsOf(writer).isEmpty();
+    private Basis afterRemovals(Entry share) {
+        return Basis.after(share, key -> removalsOf(key, share.name()));
     }
 
-    private void addTo(Name name, long amount, List<Entry> folded, long nowNanos) {
-        own(nowNanos);
-        Entry share = shareWith(name, amount);
+    private void writeShare(Entry share, List<Entry> folded, long nowNanos) {
         counted = share.dot().writer();
-        writes.replace(both(replica().entries(name, share.key()), folded), share, nowNanos);
+        writes.replace(both(replica().entries(share.name(), share.key()), folded), share, nowNanos);
     }
 
     private Entry shareWith(Name name, long amount) {
@@ -151,17 +114,13 @@ final class Counters {
         writes.replace(replica().entries(OWNERS, key), new Entry(writes.nextDot(), OWNERS, key, value, 0), nowNanos);
     }
 
-    /**
-     * Removes what this member has seen of a counter, and returns whether there was anything.
-     *
-     * @param mayGoOn says whether the owner of a share may have added to it meanwhile
-     */
-    boolean remove(Name name, Predicate<Peer> mayGoOn, long nowNanos) {
+    /** Removes what this member has seen of a counter, and returns whether there was anything. */
+    boolean remove(Name name, long nowNanos) {
         boolean existed = replica().count(name) != 0;
         for (List<Entry> share : copies(replica().keys(name).values())) {
             if (!share.get(0).key().equals(OFFSET)) {
                 existed = true;
-                removeShare(share, mayGoOn, nowNanos);
+                removeShare(share, nowNanos);
             }
         }
         long total = replica().total(name);
@@ -172,10 +131,10 @@ final class Counters {
         return existed;
     }
 
-    private void removeShare(List<Entry> entries, Predicate<Peer> mayGoOn, long nowNanos) {
+    private void removeShare(List<Entry> entries, long nowNanos) {
         Entry share = entries.get(0);
-        Ownership ownership = ownershipOf(share.key());
-        if (ownership == null || ownership.writer().equals(writes.writer()) || !mayGoOn.test(ownership.owner())) {
+        if (replica().entries(OWNERS, share.key()).isEmpty()
+                || share.dot().writer().equals(writes.writer())) {
             writes.remove(entries, nowNanos);
             return;
         }
@@ -191,34 +150,53 @@ final class Counters {
     /** Takes out of this member's shares what removals of other members have seen of them. */
     void applyRemovals(long nowNanos) {
         Writer writer = writes.writer();
-        for (List<Entry> removals : removalsOf(writer)) {
+        String own = keyOf(writer);
+        for (List<Entry> removals : copies(replica().keys(REMOVALS).values())) {
             Name name = counterOf(removals.get(0));
-            List<Entry> share = name == null ? List.of() : replica().entries(name, keyOf(writer));
-            Dot dot = writes.nextDot();
-            if (share.isEmpty() || !dot.writer().equals(writer)) {
+            String key = shareOf(removals.get(0));
+            List<Entry> share = name == null ? List.of() : replica().entries(name, own);
+            if (share.isEmpty() && key.equals(own)) {
                 writes.remove(removals, nowNanos);
-                continue;
+            } else if (!share.isEmpty()
+                    && (key.equals(own) || hasFold(share, key))
+                    && replica().mayWrite(writer)) {
+                Entry old = share.get(0);
+                Basis basis = afterRemovals(old);
+                Entry rest = new Entry(writes.nextDot(), old.name(), own, basis.value(), basis.sumOf(old));
+                writes.replace(both(share, removals), rest, nowNanos);
             }
-            Entry old = share.get(0);
-            Basis basis = Basis.of(old).after(removals);
-            Entry rest = new Entry(dot, old.name(), old.key(), basis.value(), basis.sumOf(old));
-            writes.replace(both(share, removals), rest, nowNanos);
         }
     }
 
-    /** Moves the shares of a writer that has ended into those of this member. */
-    void fold(Writer ended, long nowNanos) {
-        String key = keyOf(ended);
+    private static boolean hasFold(List<Entry> share, String key) {
+        return Basis.of(share.get(0)).folds().stream()
+                .anyMatch(fold -> fold.key().equals(key));
+    }
+
+    /**
+     * Moves the shares of a writer that has ended into those of this member.
+     *
+     * @param known the members have seen the folds up to this write, and their removals are here
+     */
+    void fold(Writer ended, Dot known, long nowNanos) {
         for (Entry share : sharesOf(ended, 0)) {
-            List<Entry> removals =
-                    replica().entries(REMOVALS, key + " " + share.name().text());
-            long sum = Basis.of(share).after(removals).sumOf(share);
-            if (sum == 0 && !removals.isEmpty()) {
-                writes.remove(both(List.of(share), removals), nowNanos);
-            } else {
-                addTo(share.name(), sum, both(List.of(share), removals), nowNanos);
+            List<Entry> gone = both(List.of(share), removalsOf(share.key(), share.name()));
+            Basis basis = afterRemovals(share);
+            if (basis.sumOf(share) == 0 && gone.size() > 1) {
+                writes.remove(gone, nowNanos);
+                continue;
             }
+            own(nowNanos);
+            Entry sum = shareWith(share.name(), basis.sumOf(share));
+            Dot dot = sum.dot();
+            String value = Basis.of(sum)
+                    .with(
+                            basis.asFold(share, dot.number()),
+                            fold -> new Dot(dot.writer(), fold.at()).compareTo(known) > 0)
+                    .value();
+            writeShare(new Entry(dot, sum.name(), sum.key(), value, sum.number()), gone, nowNanos);
         }
+        removalsOf(ended).forEach(removals -> writes.remove(removals, nowNanos));
     }
 
     /** Makes this member the owner of a writer that has ended. */
@@ -286,11 +264,14 @@ final class Counters {
         writes.remove(replica().entries(OWNERS, keyOf(writer)), nowNanos);
     }
 
-    /** Removes the removals that came after their share was folded. */
+    /** Removes the removals that came after their share was folded, and change no sum. */
     void forgetLateRemovals(long nowNanos) {
         for (List<Entry> removals : copies(replica().keys(REMOVALS).values())) {
-            String key = removals.get(0).key();
-            if (ownershipOf(key.substring(0, Math.max(0, key.indexOf(' ')))) == null) {
+            String key = shareOf(removals.get(0));
+            Name name = counterOf(removals.get(0));
+            if (replica().entries(OWNERS, key).isEmpty()
+                    && (name == null
+                            || replica().keys(name).values().stream().noneMatch(share -> hasFold(share, key)))) {
                 writes.remove(removals, nowNanos);
             }
         }
@@ -355,7 +336,15 @@ final class Counters {
         return copies(replica().keys(REMOVALS).subMap(key + " ", key + "!").values());
     }
 
-    private static @Nullable Name counterOf(Entry removal) {
+    private List<Entry> removalsOf(String key, Name counter) {
+        return replica().entries(REMOVALS, key + " " + counter.text());
+    }
+
+    private static String shareOf(Entry removal) {
+        return removal.key().substring(0, Math.max(0, removal.key().indexOf(' ')));
+    }
+
+    static @Nullable Name counterOf(Entry removal) {
         String text = removal.key().substring(removal.key().indexOf(' ') + 1);
         return text.isEmpty() || Texts.bytes(text) > Name.MAX_BYTES ? null : new Name(Name.Type.COUNTER, text);
     }
@@ -375,15 +364,19 @@ final class Counters {
     }
 
     private static String keyOf(Writer writer) {
-        return Long.toUnsignedString(writer.nonce(), Character.MAX_RADIX);
+        return keyOf(writer.nonce());
     }
 
-    private static String text(long number) {
+    static String keyOf(long nonce) {
+        return Long.toUnsignedString(nonce, Character.MAX_RADIX);
+    }
+
+    static String text(long number) {
         return Long.toString(number, Character.MAX_RADIX);
     }
 
     /** Reads the numbers at the beginning of a text; 0 for those that it lacks. */
-    private static long[] numbers(String text, int count) {
+    static long[] numbers(String text, int count) {
         long[] numbers = new long[count];
         int from = 0;
         for (int i = 0; i < count && from < text.length(); i++) {

@@ -8,13 +8,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which shares of counters this member folds into its own. A share that two members fold,
  * or that grows after it was folded, would count twice. So each has one member that may fold it,
  * and a process that is only silent keeps its shares. A member claims the writer of a process that
- * has ended, and folds it when all know that.
+ * has ended, and folds it when all know that. The last writes of a process that has crashed may be
+ * at a member that nobody here knows, so its shares are folded only when room is short.
  */
 final class Folding {
 
@@ -22,6 +24,9 @@ final class Folding {
 
     /** The last writes of a process that is presumed to have ended get so long to spread. */
     private static final long SPREAD_NANOS = 10_000_000_000L;
+
+    /** A share names the folds of one round, so a round has few. */
+    private static final int FOLDS_AT_ONCE = 8;
 
     private final Writes writes;
     private final Counters counters;
@@ -75,13 +80,6 @@ final class Folding {
         return due ? dueAt - nowNanos : Channel.NEVER;
     }
 
-    /**
-     * Returns whether writes of the process may still come. When room is short, few are expected.
-     */
-    boolean mayGoOn(Peer owner) {
-        return partners.isMember(owner) || !writes.isHalfFull();
-    }
-
     /** Returns whether an heir may have this writer: not if its last writes may be elsewhere. */
     boolean mayBequeath(Writer writer) {
         return !claimed.contains(writer) || inherited.contains(writer);
@@ -92,7 +90,7 @@ final class Folding {
         return partners.size() + 1 > apart;
     }
 
-    /** Returns whether a member that has seen this much knows of all claims of this one. */
+    /** Returns whether a member that has seen this much knows all claims and folds of this one. */
     boolean isKnownTo(Context theirs) {
         return lastClaim == null || theirs.covers(lastClaim);
     }
@@ -110,7 +108,7 @@ final class Folding {
         claimed.retainAll(foldable.stream()
                 .filter(each -> each.owner().equals(self))
                 .map(Counters.Ownership::writer)
-                .toList());
+                .collect(Collectors.toCollection(TreeSet::new)));
         inherited.retainAll(claimed);
         Set<String> apart = cluster.apart();
         Map<Writer, Long> before = endedAt;
@@ -121,9 +119,9 @@ final class Folding {
             if (owner.equals(self) && !claimed.contains(writer)) {
                 inherited.add(writer);
                 claim(writer, self, nowNanos);
-            } else if (owner.name().equals(self.name()) && owner.uid() < self.uid()) {
+            } else if (writes.isHalfFull() && owner.name().equals(self.name()) && owner.uid() < self.uid()) {
                 claim(writer, self, nowNanos);
-            } else if (!owner.name().equals(self.name()) && isOrphan(owner, apart) && isWorthFolding(writer)) {
+            } else if (writes.isHalfFull() && !owner.name().equals(self.name()) && isOrphan(owner, apart)) {
                 long since = before.getOrDefault(writer, nowNanos);
                 endedAt.put(writer, since);
                 if (isFirst && nowNanos - since >= SPREAD_NANOS) {
@@ -155,10 +153,6 @@ final class Folding {
                 .toList();
     }
 
-    private boolean isWorthFolding(Writer orphan) {
-        return writes.isHalfFull() || counters.hasRemovals(orphan);
-    }
-
     private boolean isOrphan(Peer owner, Set<String> apart) {
         return !apart.contains(owner.name()) && !partners.mayTakePart(owner.name());
     }
@@ -184,7 +178,13 @@ final class Folding {
             awaitsAll = false;
             // A new process does not know the members that were declared dead before its start.
             int most = Math.max(apart, partners.mostApart());
-            claimed.stream().filter(writer -> mayFold(writer, most)).toList().forEach(writer -> fold(writer, nowNanos));
+            List<Writer> ready =
+                    claimed.stream().filter(writer -> mayFold(writer, most)).toList();
+            Dot known = writes.lastDot();
+            ready.stream().limit(FOLDS_AT_ONCE).forEach(writer -> fold(writer, known, nowNanos));
+            if (ready.size() > FOLDS_AT_ONCE) {
+                askAll(nowNanos);
+            }
         } else if (!awaitsAll
                 && nowNanos - askedAt >= SPREAD_NANOS
                 && claimed.stream().anyMatch(writer -> mayFold(writer, apart))) {
@@ -192,22 +192,24 @@ final class Folding {
         }
     }
 
-    private void fold(Writer writer, long nowNanos) {
+    private void fold(Writer writer, Dot known, long nowNanos) {
         claimed.remove(writer);
         if (inherited.remove(writer)) {
-            counters.fold(writer, nowNanos);
+            counters.fold(writer, known, nowNanos);
             counters.forget(writer, nowNanos);
         } else {
             counters.close(writer, nowNanos);
-            counters.fold(writer, nowNanos);
+            counters.fold(writer, known, nowNanos);
         }
+        lastClaim = writes.lastDot();
     }
 
     /**
-     * A member that is apart may have the last writes of the process, or a fold of them. When room
-     * is short that is risked, on the side of a partition that has more members.
+     * A member that is apart may have the last writes of a process that has crashed, or a fold of
+     * them. Of an inherited writer it can only have a removal. When room is short that is risked,
+     * on the side of a partition that has more members.
      */
     private boolean mayFold(Writer writer, int apart) {
-        return apart == 0 || (isMajority(apart) && (inherited.contains(writer) || writes.isNearlyFull()));
+        return apart == 0 || (isMajority(apart) && inherited.contains(writer) && writes.isHalfFull());
     }
 }

@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/** What replicas send each other. {@link Request} and {@link Delta} travel in pages. */
+/** What replicas send each other. Those with a context travel in pages. */
 sealed interface Message {
 
     /** The digest of the sender. If it {@code asks}, the receiver answers with its own. */
@@ -38,8 +39,57 @@ sealed interface Message {
         }
     }
 
+    /** A message with the context of its sender. */
+    sealed interface WithContext extends Message {
+
+        Context context();
+
+        /** Returns this message with another list of writers. */
+        WithContext listing(NavigableMap<Writer, Long> seen);
+    }
+
     /** Asks for what a replica with this context lacks. */
-    record Request(Context context) implements Message {}
+    record Request(Context context) implements WithContext {
+
+        @Override
+        public Request listing(NavigableMap<Writer, Long> seen) {
+            return new Request(new Context(context.floor(), context.totalsHash(), seen));
+        }
+    }
+
+    /** A message whose context has a hash in place of the writers after one, up to another. */
+    record Abridged(Writer after, Writer upTo, long hash, WithContext rest) implements Message {
+
+        /** The receiver may have retired some of the oldest writers, so this many stay listed. */
+        private static final int OLDEST = 32;
+
+        /** Leaves out the writers up to {@code lastOld}; returns {@code whole} if they are few. */
+        static Message of(WithContext whole, Writer lastOld) {
+            Context context = whole.context();
+            NavigableMap<Writer, Long> old = context.seen().headMap(lastOld, true);
+            Writer after = context.floor().equals(Writer.NONE)
+                    ? Writer.NONE
+                    : old.keySet().stream().skip(OLDEST).findFirst().orElse(lastOld);
+            if (after.equals(lastOld)) {
+                return whole;
+            }
+            NavigableMap<Writer, Long> listed = new TreeMap<>(context.seen().tailMap(lastOld, false));
+            listed.putAll(old.headMap(after, true));
+            return new Abridged(after, lastOld, context.hashOf(after, lastOld), whole.listing(listed));
+        }
+
+        /** Returns whether a replica with this context has seen the same of those writers. */
+        boolean fits(Context other) {
+            return other.hashOf(after, upTo) == hash;
+        }
+
+        /** Returns the whole message, with those writers from a context that {@link #fits}. */
+        WithContext expand(Context own) {
+            NavigableMap<Writer, Long> seen = new TreeMap<>(own.seen().subMap(after, false, upTo, true));
+            seen.putAll(rest.context().seen());
+            return rest.listing(seen);
+        }
+    }
 
     /**
      * A replica, without what the receiver is known to have.
@@ -57,7 +107,13 @@ sealed interface Message {
             NavigableMap<Name, Long> totals,
             boolean asks,
             Standing standing)
-            implements Message {
+            implements WithContext {
+
+        @Override
+        public Delta listing(NavigableMap<Writer, Long> seen) {
+            Context other = new Context(context.floor(), context.totalsHash(), seen);
+            return new Delta(other, digest, alive, entries, totals, asks, standing);
+        }
 
         Delta from(Standing sender) {
             return new Delta(context, digest, alive, entries, totals, asks, sender);

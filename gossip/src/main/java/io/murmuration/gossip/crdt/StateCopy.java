@@ -30,6 +30,7 @@ final class StateCopy {
     private final Consumer<Name> changed;
     private Context context = new Context(Writer.NONE, 0, seen);
     private int keep;
+    private int recent;
     private long bytes;
     private long entriesHash;
 
@@ -37,12 +38,20 @@ final class StateCopy {
     private @Nullable Writer oldestActive;
 
     /**
-     * @param keep number of writers that the context lists
+     * @param keep number of writers that the context lists, and at first of the recent ones
      * @param changed told of each name whose entries change, in the middle of the change
      */
     StateCopy(int keep, Consumer<Name> changed) {
         this.keep = keep;
+        this.recent = keep;
         this.changed = changed;
+    }
+
+    /** Returns a copy without writes that has the bounds of this one. */
+    StateCopy emptied() {
+        StateCopy empty = new StateCopy(recent, changed);
+        empty.keepAtLeast(keep);
+        return empty;
     }
 
     /** Returns the context, which is valid until the next change. */
@@ -197,18 +206,26 @@ final class StateCopy {
     }
 
     void keepAtLeast(int writers) {
-        if (writers > keep) {
-            keep = writers;
+        keep = Math.max(keep, writers);
+    }
+
+    void recentAtLeast(int writers) {
+        keepAtLeast(writers);
+        if (writers > recent) {
+            recent = writers;
             oldestActive = null;
         }
     }
 
-    /**
-     * Returns whether {@code writer} is in the newer half, so that its writes have time to spread.
-     */
+    /** Returns the newest writer that is not recent. Members seldom differ in the older ones. */
+    Writer lastOld() {
+        return newest(recent + 1);
+    }
+
+    /** Returns whether {@code writer} is in the newer half of the recent ones. */
     boolean mayWrite(Writer writer) {
         if (oldestActive == null) {
-            oldestActive = newest(keep / 2);
+            oldestActive = newest(recent / 2);
         }
         return writer.compareTo(oldestActive) >= 0 && !context.isRetired(writer);
     }
@@ -218,9 +235,9 @@ final class StateCopy {
         return newest(keep - keep / 4);
     }
 
-    /** Returns the birth that puts a writer into the newest quarter, whatever its clock shows. */
+    /** Returns the birth that puts a writer among the newest, whatever its clock shows. */
     long earliestBirth() {
-        return newest(keep / 4).born() + 1;
+        return newest(recent / 4).born() + 1;
     }
 
     Digest digest() {
@@ -281,6 +298,10 @@ final class StateCopy {
                 bytes += entry.heapBytes();
                 entriesHash += Digest.mix(entry.dot().hash(), 0);
                 changed.accept(entry.name());
+                Name counter = entry.name().equals(Counters.REMOVALS) ? Counters.counterOf(entry) : null;
+                if (counter != null) {
+                    changed.accept(counter);
+                }
             }
         }
     }

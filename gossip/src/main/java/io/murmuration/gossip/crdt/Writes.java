@@ -14,7 +14,6 @@ final class Writes {
     private final long limitBytes;
     private final LongSupplier wallMicros;
     private final RandomGenerator random;
-    private final Consumer<Name> changed;
     private final ObjLongConsumer<Push> written;
     private StateCopy replica;
     private Writer writer = Writer.NONE;
@@ -29,9 +28,9 @@ final class Writes {
         this.limitBytes = limits.bytes();
         this.wallMicros = wallMicros;
         this.random = random;
-        this.changed = changed;
         this.written = written;
         this.replica = new StateCopy(limits.writers(), changed);
+        replica.keepAtLeast(limits.remembered());
     }
 
     StateCopy replica() {
@@ -56,10 +55,6 @@ final class Writes {
         return replica.bytes() > limitBytes / 2;
     }
 
-    boolean isNearlyFull() {
-        return replica.bytes() > limitBytes - limitBytes / 4;
-    }
-
     Dot nextDot() {
         if (!replica.mayWrite(writer)) {
             writer = new Writer(Math.max(wallMicros.getAsLong() / 1_000, replica.earliestBirth()), random.nextLong());
@@ -77,7 +72,7 @@ final class Writes {
             throw new IllegalStateException(
                     "shared state is full: its " + replica.entries().size() + " entries take " + replica.bytes()
                             + " of " + limitBytes + " bytes, and this write needs " + growth
-                            + " more: remove counters, elements, keys or values");
+                            + " more: remove counters, elements, keys or values, and members that are gone for good");
         }
     }
 
@@ -102,7 +97,7 @@ final class Writes {
     void writeAgain(long born) {
         StateCopy before = replica;
         writer = new Writer(born, writer.nonce());
-        replica = new StateCopy(before.digest().keep(), changed);
+        replica = before.emptied();
         for (Entry old : before.entries()) {
             long last = replica.context().last(writer);
             Entry entry = new Entry(new Dot(writer, last + 1), old.name(), old.key(), old.value(), old.number());

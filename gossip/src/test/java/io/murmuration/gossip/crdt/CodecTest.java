@@ -28,8 +28,11 @@ class CodecTest {
                 replica.deltaFor(new Context(Writer.NONE, 0, new TreeMap<>()), true),
                 new Message.Page(5, 1, 3, ByteBuffer.wrap(new byte[] {1, 2})),
                 new Message.PageAck(5, 2),
-                new Message.Compare(replica.digest(), false, new Standing(true, true, 5, 2)),
-                new Message.Absent(3));
+                new Message.Compare(replica.digest(), false, new Standing(true, true, false, 5, 2)),
+                new Message.Absent(3),
+                new Message.Compare(replica.digest(), false, new Standing(false, false, true, 5, 2)),
+                new Message.Abridged(
+                        Writer.NONE, WRITER, 9, new Message.Request(new Context(Writer.NONE, 0, new TreeMap<>()))));
     }
 
     private static byte[] bytes(Message message) {
@@ -59,7 +62,9 @@ class CodecTest {
                         "0500000000000000050103020102",
                         "06000000000000000502",
                         "012412ef942b5382180002080100050302",
-                        "0703");
+                        "0703",
+                        "012412ef942b5382180002080100050402",
+                        "0800ad020000000000000007000000000000000903010000000000000000000000000000000000");
     }
 
     @Test

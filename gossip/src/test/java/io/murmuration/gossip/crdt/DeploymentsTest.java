@@ -119,6 +119,8 @@ class DeploymentsTest {
     @ValueSource(booleans = {true, false})
     @Tag("simulations")
     void aThousandRestartsTakeConstantMemoryAndKeepEachCount(boolean inOrder) {
+        replicas = new Replicas(1, new Replication.Limits(inOrder ? 32 << 20 : 200_000, 512, 4));
+        network = replicas.network;
         Host<Replication> stays = ready("stays");
         long most = 0;
         for (int start = 1; start <= 1_000; start++) {
@@ -133,7 +135,7 @@ class DeploymentsTest {
         replicas.heal();
 
         assertThat(counts(stays, 10)).containsExactly(1_000L);
-        assertThat(most).isLessThanOrEqualTo(30);
+        assertThat(most).isLessThanOrEqualTo(inOrder ? 30 : 400);
     }
 
     @Test
@@ -183,10 +185,10 @@ class DeploymentsTest {
     }
 
     @Test
-    void aStateThatIsNearlyFullGivesThoseWritesUpAndCountsNothingTwice() {
+    void aStateThatIsNearlyFullWaitsForThoseWritesAndThenFolds() {
         replicas = new Replicas(1, new Replication.Limits(20_000, 512, 4));
         network = replicas.network;
-        assertThat(countsAfterARestartInAPartition(16_000)).containsExactly(10L);
+        assertThat(countsAfterARestartInAPartition(16_000)).containsExactly(11L);
     }
 
     private List<Long> countsAfterARestartInAPartition(int otherBytes) {
@@ -212,6 +214,8 @@ class DeploymentsTest {
         }
 
         assertThat(stays.channel.stats().entries()).isEqualTo(2);
+        assertThat(stays.channel.replica().entriesOf(pod.channel.lastDot().writer(), 0))
+                .hasSize(otherBytes > 0 ? 0 : 2);
         return network.hosts().stream()
                 .map(host -> host.channel.count(COUNTER))
                 .distinct()
@@ -262,7 +266,6 @@ class DeploymentsTest {
         }
 
         assertThat(network.hosts()).allMatch(host -> host.channel.count(COUNTER) == 1);
-        assertThat(remover.channel.stats().entries()).isEqualTo(1);
     }
 
     /** The member that is in charge is cut off, at any time, and may not notice that. */

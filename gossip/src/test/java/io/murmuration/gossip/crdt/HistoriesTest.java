@@ -23,13 +23,15 @@ class HistoriesTest {
     private static final int SEEDS = Integer.getInteger("murmuration.seeds", 500);
     private static final List<Name> NAMES = List.of(Replicas.REGISTER, Replicas.SET, Replicas.MAP);
 
+    /** Under these, contexts are abridged, and processes often take a new writer. */
+    private static final Replication.Limits FEW_RECENT = new Replication.Limits(32 << 20, 4, 0, 16_384);
+
     @Test
     @Tag("slow")
     void eachMemberShowsWhatTheModelSaysOfTheWritesItHasSeenAndAllConverge() {
-        int excused = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             try {
-                History history = new History(seed, Replication.Limits.STANDARD);
+                History history = new History(seed, seed % 2 == 0 ? Replication.Limits.STANDARD : FEW_RECENT);
                 for (int step = 0; step < 40; step++) {
                     history.step(5);
                     history.checkAgainstModel(history.anyHost());
@@ -37,14 +39,10 @@ class HistoriesTest {
                 history.converge();
                 history.network.hosts().forEach(history::checkAgainstModel);
                 history.checkThatNoWriteOfASurvivorIsLost();
-                excused += history.mayLoseAdditions ? 1 : 0;
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             }
         }
-        assertThat(excused)
-                .as("histories whose counters are not judged to the end")
-                .isLessThanOrEqualTo(SEEDS / 5);
     }
 
     @Test
@@ -87,10 +85,11 @@ class HistoriesTest {
         final Map<Host<Replication>, Set<String>> held = new HashMap<>();
         final Map<Host<Replication>, Set<String>> gone = new HashMap<>();
 
-        /** A side that knows nothing of a member folds without the additions that only it has. */
-        boolean mayLoseAdditions;
+        /** Early writes could move to another writer, and the model would not know their dots. */
+        final boolean writesAfterMerge;
 
         History(long seed, Replication.Limits limits) {
+            writesAfterMerge = limits.equals(FEW_RECENT);
             replicas = new Replicas(seed, limits);
             network = replicas.network;
             random = network.random;
@@ -129,11 +128,13 @@ class HistoriesTest {
                     write(host);
                 }
             }
-            mayLoseAdditions |= replicas.isAnyUnknownToASide();
             network.run(random.nextInt(3) == 0 ? random.nextLong(1_000 * MILLI) : random.nextLong(5 * MILLI));
         }
 
         void write(Host<Replication> host) {
+            if (writesAfterMerge && !writes.isEmpty() && seenBy(host).isEmpty()) {
+                return;
+            }
             int choice = random.nextInt(10);
             Name name = choice < 2 ? COUNTER : NAMES.get(random.nextInt(NAMES.size()));
             String key = "k" + random.nextInt(2);
@@ -183,9 +184,6 @@ class HistoriesTest {
                     }
                 }
                 assertEqual(host.channel.getAll(name), expected);
-            }
-            if (mayLoseAdditions) {
-                return;
             }
             assertEqual(
                     host.channel.count(COUNTER),
