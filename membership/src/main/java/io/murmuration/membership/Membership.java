@@ -132,7 +132,8 @@ public final class Membership implements Extension {
      * and the clusters merge when one answers. A second call returns the result of the first;
      * its seeds are contacted, too.
      *
-     * @return completes when this node is a member; fails with {@link JoinRefusedException} if a
+     * @return completes when this node is a member and has the view of the seed that answered, or
+     *     has waited 4 s for a part of it; fails with {@link JoinRefusedException} if a
      *     member refuses this node, with {@link IllegalStateException} if the node cannot start
      *     (the message says what to do), and with {@link TimeoutException} after 5 minutes without
      *     a result, for example while discovery fails; the node then keeps trying to join

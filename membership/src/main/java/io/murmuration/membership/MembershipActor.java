@@ -269,7 +269,7 @@ final class MembershipActor extends AbstractBehavior<MembershipActor.Command> {
         if (stage == Stage.UP) {
             ownEntries.publish(running, nowNanos, effects, getContext().getLog());
         }
-        if (stage == Stage.UP && outcome == null) {
+        if (stage == Stage.UP && outcome == null && !running.awaitsView()) {
             finishJoin(new Joined(running.view()));
         }
         alarm.set(nowNanos, running.nextDeadlineNanos());

@@ -71,6 +71,15 @@ class NodesTest {
     }
 
     @Test
+    void aJoinEndsWithAllMembersThatTheSeedKnows() {
+        TestNode seed = three().get(0);
+
+        assertThat(TestNode.get(node("d").membership.join(List.of(seed.address())))
+                        .byName())
+                .containsOnlyKeys("a", "b", "c", "d");
+    }
+
+    @Test
     void nodesFormAClusterAndShareTags() {
         List<TestNode> nodes = three();
 

@@ -307,6 +307,11 @@ public final class ViewSync<P extends ViewSync.Peer, U> {
         return next;
     }
 
+    /** Returns whether this node has begun a comparison, and pages of the peer are still due. */
+    public boolean awaitsPages() {
+        return partner != null && own == null;
+    }
+
     /** Returns the number of comparisons that this node has started. */
     public long begun() {
         return begun;

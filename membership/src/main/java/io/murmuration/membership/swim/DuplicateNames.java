@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * Checks which of two processes with the same name are alive, if they have different addresses.
  * After a restart at another address, only the newer one is. If two clusters with a node of that
- * name have met, both are. Then this node keeps the one that it knew first.
+ * name have met, both are. Then this node keeps the one that it knew first, until one ends.
  */
 final class DuplicateNames {
 
@@ -75,12 +75,15 @@ final class DuplicateNames {
     boolean defers(Entry known, MemberClaim claim) {
         MemberRecord record = claim.record();
         if (known.hasNamesake(record.id())) {
+            if (!record.state().isLive()) {
+                conflicts.put(known, node.nowNanos());
+            }
             return true;
         }
         Attributes other = record.attributes();
         if (other == null
                 || !known.answering
-                || record.id().equals(known.former)
+                || known.hasReplaced(record.id())
                 || other.address().isSameAs(known.address())) {
             return false;
         }
@@ -109,7 +112,7 @@ final class DuplicateNames {
         Iterator<Map.Entry<Entry, Long>> old = conflicts.entrySet().iterator();
         while (old.hasNext()) {
             Map.Entry<Entry, Long> next = old.next();
-            if (node.nowNanos() >= next.getValue()) {
+            if (node.nowNanos() >= next.getValue() || !next.getKey().isLive()) {
                 old.remove();
                 table.namesake(next.getKey(), null);
             }

@@ -7,11 +7,15 @@ import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Evidence;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The entry of one name in the {@link MemberTable}. Only the table changes the record. */
 final class Entry extends ViewSync.Peer {
+
+    private static final int MAX_FORMER = 16;
 
     private static final long NEVER_HEARD_NANOS = 3_600_000_000_000L;
 
@@ -45,9 +49,8 @@ final class Entry extends ViewSync.Peer {
      */
     boolean answering;
 
-    /** The previous process of this name that this node knew. */
-    @Nullable
-    NodeId former;
+    /** The last processes of this name that this node has seen replaced, oldest first. */
+    private List<NodeId> former = List.of();
 
     /**
      * Another live node with this name, which other members have in their views. The name is then
@@ -142,5 +145,16 @@ final class Entry extends ViewSync.Peer {
     @Override
     public String toString() {
         return record.id() + " " + record.state() + "@" + record.incarnation();
+    }
+
+    /** Notes that a newer process has replaced this one. */
+    void replaced(NodeId process) {
+        List<NodeId> last = new ArrayList<>(former.subList(former.size() < MAX_FORMER ? 0 : 1, former.size()));
+        last.add(process);
+        former = last;
+    }
+
+    boolean hasReplaced(NodeId process) {
+        return former.contains(process);
     }
 }

@@ -155,7 +155,7 @@ final class JoinHandler {
         boolean first = joining.stage() == Joining.Stage.UP
                 || node.id.uid() < header.sender().uid();
         if (!sameAddress && first) {
-            refuse(from, header, inUse(table.self(), join.request()));
+            refuse(from, header, inUse(table.self(), node.id, join.request()));
         }
     }
 
@@ -227,9 +227,9 @@ final class JoinHandler {
         node.effects().note(new Effects.Note.JoinRefused(from, id, refuse.reason(), detail));
     }
 
-    private static SwimMessage.Refuse inUse(Entry holder, long request) {
+    private static SwimMessage.Refuse inUse(Entry holder, NodeId named, long request) {
         String detail = "name '" + holder.name() + "' is in use by a live member at " + holder.address();
-        return new SwimMessage.Refuse(RefuseReason.NAME_IN_USE, holder.id().uid(), detail, request);
+        return new SwimMessage.Refuse(RefuseReason.NAME_IN_USE, named.uid(), detail, request);
     }
 
     private static SwimMessage.Refuse stale(Entry holder, long request) {
@@ -252,7 +252,9 @@ final class JoinHandler {
                 return;
             } else if (answered) {
                 due.remove();
-                refuse(check.from, check.header, inUse(check.holder, check.join.request()));
+                NodeId asker = check.join.self().id();
+                NodeId named = check.holder.hasReplaced(asker) ? asker : check.holderId;
+                refuse(check.from, check.header, inUse(check.holder, named, check.join.request()));
             } else if (check.asked < CHECKS && check.holder.isLive()) {
                 check.asked++;
                 check.nextAt = node.nowNanos() + CHECK_NANOS;

@@ -200,7 +200,7 @@ final class MemberTable {
         if (!sameProcess) {
             entry.silent = false;
             entry.namesake = null;
-            entry.former = before.id();
+            entry.replaced(before.id());
         }
         if (stateChanged) {
             entry.evidence =

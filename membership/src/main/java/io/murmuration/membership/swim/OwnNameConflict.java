@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Reacts to a newer process with this node's own name. There are two cases. A process at this
  * node's own address, or one that has ended, was started while the clock was ahead: then this node
  * takes a higher uid. A process that runs at another address has taken the name if other members no
- * longer know this node: so this node asks some of them to let it join again.
+ * longer know this node, or if one has seen it replace this node: so this node asks some of them to
+ * let it join again.
  */
 final class OwnNameConflict {
 
@@ -27,7 +28,11 @@ final class OwnNameConflict {
     private final Joining joining;
     private final DuplicateNames namesakes;
     private @Nullable MemberClaim newer;
+    /** The newer process that was last heard of, also after members have confirmed this one. */
+    private @Nullable NodeId rival;
+
     private boolean refused;
+    private boolean replaced;
     private int tries;
     private int renewals; // how often to repeat the request to join with the new uid
     private long nextAt = Node.NEVER;
@@ -55,6 +60,7 @@ final class OwnNameConflict {
             namesakes.defers(table.self(), claim);
         } else if (newer == null) {
             newer = claim;
+            rival = record.id();
             refused = false;
             tries = 0;
             nextAt = node.nowNanos();
@@ -70,9 +76,18 @@ final class OwnNameConflict {
         }
     }
 
-    /** Called when a member has another live node with this name in its view. */
-    void refused() {
+    /**
+     * Called when a member has another live node with this name in its view.
+     *
+     * @param asReplaced whether that member has seen it replace this node. Then the word of members
+     *     that were cut off with this node does not count
+     */
+    void refused(boolean asReplaced) {
         refused = true;
+        if (asReplaced && rival != null) {
+            replaced = true;
+            nextAt = node.nowNanos();
+        }
     }
 
     /** Takes the next uid above {@code known} and informs the others. */
@@ -83,6 +98,7 @@ final class OwnNameConflict {
             return;
         }
         settle();
+        rival = null;
         table.replaceSelf(new NodeId(node.id.name(), known + 1));
         memberUpdates.enqueue(table.self());
         table.groups().of(table.self()).forEach(memberUpdates::enqueue);
@@ -100,7 +116,9 @@ final class OwnNameConflict {
     /** Asks other members. Returns the other process when it has taken the name. */
     @Nullable
     NodeId tick() {
-        if (node.nowNanos() < nextAt) {
+        if (replaced) {
+            return rival;
+        } else if (node.nowNanos() < nextAt) {
             return null;
         }
         if (newer == null) {

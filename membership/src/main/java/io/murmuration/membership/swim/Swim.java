@@ -204,7 +204,7 @@ public final class Swim {
                 return;
             }
             if (refuse.reason() == RefuseReason.NAME_IN_USE) {
-                ownName.refused();
+                ownName.refused(refuse.uid() == node.id.uid());
             }
         }
         joining.onRefuse(from, refuse);
@@ -444,6 +444,11 @@ public final class Swim {
                 && (known == null
                         || (known != table.self()
                                 && known.id().uid() < header.sender().uid()));
+    }
+
+    /** Returns whether this node has asked a member for its view, and has not got all of it yet. */
+    public boolean awaitsView() {
+        return sync.views().awaitsPages();
     }
 
     /** Returns this node's identity. */

@@ -118,7 +118,8 @@ public sealed interface SwimMessage {
      * The answer to a {@link Join} that was refused.
      *
      * @param uid for {@link RefuseReason#STALE_UID} and {@link RefuseReason#NAME_IN_USE}: the uid
-     *     that the sender knows; otherwise 0
+     *     that the sender knows, or for the latter that of the receiver if the sender has seen it
+     *     replaced; otherwise 0
      * @param detail the sender's side of the difference, for people; at most 255 bytes
      * @param request number of the request; 0 from a node of milestone 1
      */

@@ -237,11 +237,10 @@ final class UpdateFilter {
     private void onClaimAboutSelf(MemberClaim claim) {
         MemberRecord record = claim.record();
         MemberRecord own = table.self().record;
-        if (table.self().hasNamesake(record.id())) {
-            return;
-        }
         if (record.id().uid() > node.id.uid()) {
             newerSelf = claim;
+        } else if (table.self().hasNamesake(record.id())) {
+            namesakes.defers(table.self(), claim);
         } else if (record.id().uid() < node.id.uid()) {
             namesakes.defers(table.self(), claim);
             if (record.state().isLive()) {

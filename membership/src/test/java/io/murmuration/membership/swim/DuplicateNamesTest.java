@@ -78,14 +78,46 @@ class DuplicateNamesTest {
                 .isLessThanOrEqualTo(syncs + 4);
     }
 
-    @Test
-    void aMemberWithANamesakeIsStillDeclaredDead() {
-        Core other = merged(3, 2, "elsewhere", "app").get(1);
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void aMemberWithANamesakeIsDeclaredDeadAndTheOtherOneGetsTheName(long uid) {
+        List<Core> all = merged(uid, 2, "elsewhere", "app");
 
         cores.crash("app");
-        cores.run(20_000);
+        cores.run(60_000);
 
-        assertThat(other.state("app")).isEqualTo(MemberState.DEAD);
+        assertThat(all.get(1).events(MembershipEvent.MemberFailed.class)).hasSize(1);
+        assertThat(all.subList(1, 4)).allSatisfy(core -> {
+            assertThat(core.member("app").id()).isEqualTo(all.get(2).swim.self());
+            assertThat(core.state("app")).isEqualTo(MemberState.ALIVE);
+        });
+    }
+
+    /** The old process has a member on its side, which hears from it all the time. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1, 20000", "3, 20000"})
+    void aNodeThatWasReplacedBehindAPartitionStops(int starts, long afterMillis) {
+        Core a = cores.start("a", 1);
+        Core old = cores.start("b", 1, "a");
+        Core beside = cores.start("c", 1, "a");
+        List.of("d", "e").forEach(name -> cores.start(name, 1, "a"));
+        cores.run(10_000);
+        List<Address> side = List.of(old.address, beside.address);
+        cores.lose(flight -> side.contains(flight.from()) != side.contains(flight.to()));
+        cores.run(afterMillis);
+        for (int i = 1; i <= starts; i++) {
+            cores.start(new NodeId("b", 1 + i), ELSEWHERE, SwimSettings.lan(), "a");
+            cores.run(30_000);
+        }
+        NodeId successor = a.member("b").id();
+
+        cores.lose(flight -> false);
+        cores.run(120_000);
+
+        assertThat(old.endings).containsExactly("superseded " + successor);
+        assertThat(cores.byAddress.get(ELSEWHERE).endings).isEmpty();
+        assertThat(beside.member("b").id()).isEqualTo(successor);
+        assertThat(beside.swim.digest()).isEqualTo(a.swim.digest());
     }
 
     @Test
