@@ -9,6 +9,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,12 @@ final class Database {
     private static final Logger LOG = LoggerFactory.getLogger(Database.class);
     private static final int ATTEMPTS = 5;
     private static final int LOGINS = 1_000;
+    private static final int MAPS_SECONDS = 2;
+    private static final String UNCONFIRMED = "a write is not confirmed: ";
+
+    /** The class of the states of messages that are less than a warning. */
+    private static final String NOTICE = "00";
+
     private static final List<String> NO_TABLE = List.of("42P01", "42S02", "42S04");
     private static final List<String> CREATED_BY_ANOTHER = List.of("23505", "42P07", "42710", "42S01");
     private static final List<String> ROLLED_BACK = List.of("40001", "40P01");
@@ -195,20 +202,61 @@ final class Database {
          * its autovacuum does that later, as MariaDB's purge does within moments.
          */
         void vacuum() {
+            vacuum("", "VACUUM murmuration_chunks", seconds - 1);
+        }
+
+        /**
+         * Creates the maps that a vacuum needs and cannot create on a full disk, if they are
+         * missing. It waits for no lock, as it runs within a backup that may be the final one.
+         */
+        void prepareVacuum() {
+            vacuum(
+                    " AND 0 IN (pg_relation_size(oid, 'vm'), pg_relation_size(reltoastrelid, 'vm'))",
+                    "VACUUM (SKIP_LOCKED, TRUNCATE false) murmuration_chunks",
+                    MAPS_SECONDS);
+        }
+
+        private void vacuum(String condition, String sql, int limitSeconds) {
             try {
                 String owns = "SELECT 1 FROM pg_class WHERE oid = 'murmuration_chunks'::regclass"
                         + " AND pg_has_role(relowner, 'USAGE')";
-                if (dialect() == Dialect.POSTGRESQL && !query(owns, row -> true).isEmpty()) {
-                    update("VACUUM murmuration_chunks");
+                if (dialect() == Dialect.POSTGRESQL
+                        && !query(owns + condition, row -> true).isEmpty()) {
+                    run(connection -> {
+                        try (Statement statement = connection.createStatement()) {
+                            statement.setQueryTimeout(limitSeconds);
+                            return statement.execute(sql);
+                        }
+                    });
                 }
             } catch (IOException e) {
                 LOG.warn("the space of deleted backups is not free yet: reason={}", e.getMessage());
             }
         }
 
+        /**
+         * A commit that waits for a standby cannot be undone. If that wait is cancelled, the server
+         * reports success, though a failover may lose the write. PostgreSQL adds a warning.
+         */
         private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
-            try (PreparedStatement statement = connection.prepareStatement(sql)) {
-                return fill(statement, values).executeUpdate() > 0;
+            Dialect dialect = Dialect.of(connection);
+            try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
+                long began = System.nanoTime();
+                boolean hasChanged = fill(statement, values).execute()
+                        ? statement.getResultSet().next()
+                        : statement.getUpdateCount() > 0;
+                SQLWarning warning = dialect == Dialect.POSTGRESQL ? statement.getWarnings() : null;
+                while (warning != null && stateOf(warning).startsWith(NOTICE)) {
+                    warning = warning.getNextWarning();
+                }
+                if (warning != null) {
+                    throw new SQLException(UNCONFIRMED + warning.getMessage());
+                }
+                // The server's clock may be 5 % faster.
+                if (System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(seconds - 1L) / 20 * 19) {
+                    throw new SQLTimeoutException(UNCONFIRMED + "its time has run out, as when a standby is away");
+                }
+                return hasChanged;
             }
         }
 
@@ -262,6 +310,10 @@ final class Database {
                 formerTimeoutMillis = -1;
             }
             connection.setAutoCommit(true);
+            if (Dialect.of(connection).isStandby(connection)) {
+                throw new SQLException(
+                        "the server is a standby or read-only, and only the primary has the present state");
+            }
             return connection;
         }
 

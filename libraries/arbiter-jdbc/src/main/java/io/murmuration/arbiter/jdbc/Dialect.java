@@ -1,7 +1,9 @@
 package io.murmuration.arbiter.jdbc;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 
 /** What databases write differently. */
@@ -25,6 +27,30 @@ enum Dialect {
             case MARIADB -> "INSERT IGNORE " + intoAndValues;
             case OTHER -> "INSERT " + intoAndValues;
         };
+    }
+
+    /**
+     * Returns a write whose commit waits for the synchronous standbys, and warns if that wait is
+     * cancelled, whatever the session has set. The settings end with the statement.
+     */
+    String confirmed(String write) {
+        return this == POSTGRESQL
+                ? write + " RETURNING set_config('synchronous_commit', 'on', true),"
+                        + " set_config('client_min_messages', 'warning', true)"
+                : write;
+    }
+
+    /** Returns whether the server is a copy of another, and may lag. */
+    boolean isStandby(Connection connection) throws SQLException {
+        if (this == OTHER) {
+            return false;
+        }
+        String sql =
+                this == POSTGRESQL ? "SELECT pg_is_in_recovery()" : "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF')";
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() && row.getBoolean(1);
+        }
     }
 
     /**

@@ -180,8 +180,7 @@ final class JdbcArbiter implements Arbiter {
             write(() -> session.update(
                     "UPDATE murmuration_files SET changed = ? WHERE id = ?", System.currentTimeMillis(), id));
             if (part == 0) {
-                // A vacuum needs maps of the table. Once the disk is full, it cannot create them.
-                session.vacuum();
+                session.prepareVacuum();
             }
         }
 

@@ -1,6 +1,8 @@
 package io.murmuration.lab.arbiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
@@ -79,6 +81,27 @@ class MariaDbContractTest extends SqlContract {
             }
 
             assertThat(full.list("")).contains(newest).hasSizeBetween(2, 35);
+        }
+    }
+
+    @Test
+    void aWriteThatHasWaitedInVainForItsReplicaFailsAndAReplicaIsNotRead(@TempDir Path folder) throws Exception {
+        int at = LocalServer.freePorts(1).get(0);
+        LocalServer primary = start(folder, at, List.of("--log-bin=log", "--server-id=1"));
+        try (primary) {
+            execute(urlOf(at, ""), "CREATE DATABASE shop");
+            Arbiter own = closedLater(Arbiters.open(urlOf(at, "shop"), system));
+            String version = own.swap("r", null, bytes("a")).orElseThrow();
+            execute(urlOf(at, ""), "SET GLOBAL read_only = ON");
+            Arbiter other = closedLater(Arbiters.open(urlOf(at, "shop"), system));
+            Throwable ofReplica = catchThrowable(() -> other.read("r"));
+            execute(
+                    urlOf(at, ""),
+                    "SET GLOBAL read_only = OFF, GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL"
+                            + " rpl_semi_sync_master_timeout = 4294967295, GLOBAL rpl_semi_sync_master_enabled = ON");
+
+            assertThatIOException().isThrownBy(() -> own.swap("r", version, bytes("b")));
+            assertThat(ofReplica).hasMessageContaining("standby");
         }
     }
 

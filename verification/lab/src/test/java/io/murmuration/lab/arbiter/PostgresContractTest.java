@@ -1,15 +1,27 @@
 package io.murmuration.lab.arbiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.murmuration.consensus.internal.arbiter.Arbiter;
+import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.lab.faults.PostgresServer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +98,57 @@ class PostgresContractTest extends SqlContract {
 
         assertThat(count("generate_series(1, pg_total_relation_size('murmuration_chunks') / 900000) AS backups"))
                 .isBetween(3L, 7L);
+    }
+
+    private void demandStandby(String names) throws SQLException {
+        execute(List.of("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'", "SELECT pg_reload_conf()"));
+    }
+
+    /** Returns what a call throws whose wait for the standby is cancelled; null for nothing. */
+    private Throwable whenCancelled(ThrowingCallable call) {
+        CompletableFuture<Throwable> thrown = CompletableFuture.supplyAsync(() -> catchThrowable(call));
+        await().atMost(Duration.ofMinutes(2)).until(() -> {
+            execute(List.of("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"));
+            return thrown.isDone();
+        });
+        return thrown.join();
+    }
+
+    @Test
+    void aWriteThatTheStandbyHasNotConfirmedFailsWhateverTheSessionSets() throws Exception {
+        String careless = "&options=-c%20client_min_messages=error%20-c%20synchronous_commit=off";
+        Arbiter own = closedLater(Arbiters.open(url() + careless, system));
+        String version = own.swap("r", null, bytes("a")).orElseThrow();
+        demandStandby("absent");
+        try {
+            // Commits wait from the moment at which the checkpointer has read the setting.
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() ->
+                            whenCancelled(() -> arbiter.swap("probe" + System.nanoTime(), null, bytes("a"))) != null);
+
+            assertThat(whenCancelled(() -> own.swap("r", version, bytes("b")))).hasMessageContaining("not confirmed");
+            assertThat(whenCancelled(() -> own.swap("s", null, bytes("b")))).hasMessageContaining("not confirmed");
+            assertThat(whenCancelled(() -> own.put("f", out -> out.write(7)))).hasMessageContaining("not confirmed");
+        } finally {
+            demandStandby("");
+        }
+    }
+
+    @Test
+    void maintenanceOfTheTablesHoldsUpNoBackup() throws Exception {
+        TransientBackups backups = new TransientBackups(arbiter, "shop", 24);
+        arbiter.read("r");
+        try (Connection maintenance = DriverManager.getConnection(url());
+                Statement statement = maintenance.createStatement()) {
+            maintenance.setAutoCommit(false);
+            statement.execute("LOCK murmuration_chunks IN SHARE UPDATE EXCLUSIVE MODE");
+
+            assertTimeoutPreemptively(Duration.ofSeconds(30), () -> save(backups, 1));
+        }
+        save(backups, 2);
+
+        assertThat(count("pg_class WHERE relname = 'murmuration_chunks' AND pg_relation_size(reltoastrelid, 'vm') > 0"))
+                .isOne();
     }
 
     @Override

@@ -52,6 +52,11 @@ abstract class SqlContract extends ServerContract {
         return "";
     }
 
+    /** Returns a URL of the database of this test. */
+    String url() {
+        return url(port(), "test");
+    }
+
     private String url(int port, String user) {
         return "jdbc:" + kind() + "://127.0.0.1:" + port + "/" + database + "?" + options() + "user=" + user
                 + "&password=" + PASSWORD;
