@@ -13,11 +13,8 @@ mtype:Case = {
   noWait,               /* oneCluster: a claimant does not wait */
   waitAcrossVersions,   /* oneCluster: a new version does not restart the wait */
   permitFromSwapAnswer, /* oneCluster: a permit counts from the answer of the swap */
-  permitFromLaterRead,  /* oneCluster: a permit counts from the read that found the new version */
-  permitIfUnchanged,    /* oneCluster: a read of an unchanged version gives a permit */
-  permitFromFirstRead,  /* oneCluster: the first read after a restart gives a permit */
+  permitFromRead,       /* oneCluster: a read that finds another version gives a permit */
   permitIfFailed,       /* oneCluster: with a lease, a failed call gives a permit */
-  missingIsAVersion,    /* oneCluster: a record that was missing counts as changed */
   missingIsNone,        /* oneCluster: a running cluster creates a missing record again */
   missingIfNeverSeen,   /* oneCluster: a node that has not seen the record itself creates it */
   waitFallsAtOnce,      /* oneCluster: a shorter wait counts before the longer permits have ended */
@@ -30,7 +27,6 @@ mtype:Case = {
   servesAfterLease,     /* goal: a successor serves after the lease has expired */
   servesWithoutLease,   /* goal: a successor serves after the wait, without a lease */
   servesAfterClose,     /* goal: a successor of a closed cluster serves */
-  permitByRead,         /* goal: a follower gets a permit from two reads */
   lateClaim,            /* goal: a claim lands after its sender has crashed or given up */
   shorterWait,          /* goal: the wait falls */
   theLimit              /* goal: without a lease, a former instance that cannot read serves on */
@@ -71,7 +67,6 @@ typedef Node {
 
   /* In its process. */
   mtype:Seen seen = noVersion; /* by its last call that saw a version */
-  byte sinceSeen;              /* ticks since it sent that call */
   byte watched;                /* ticks since the first answer with this version */
   byte permit;                 /* ticks left */
 
@@ -134,7 +129,6 @@ inline giveUp() {
 inline endProcess() {
   giveUp();
   my.seen = noVersion;
-  my.sinceSeen = 0;
   my.watched = 0;
   my.permit = 0
 }
@@ -168,7 +162,7 @@ active [NODES] proctype instance() {
        serve(!hasLease);
        reach(theLimit, my.cluster == superseded) }
 
-  /* Read. It takes no time here: a slow read gives a shorter permit and a later claim. */
+  /* Read. It takes no time here: a slow read gives a later claim. */
   :: d_step { !my.awaited ->
        printf("n%d reads the record\n", me);
        if
@@ -178,26 +172,18 @@ active [NODES] proctype instance() {
        :: my.built == noCluster && my.cluster != current -> replaceFiles(noCluster, false)
        :: else
        fi;
-       /* A new version gives a permit that counts from the call that saw the old one. The version
-        * is younger than that call, and so is the wait of each claimant. */
-       if
-       :: my.cluster == current && (my.seen == oldVersion ||
-                                    my.seen == thisVersion && PLANTED(permitIfUnchanged) ||
-                                    my.seen == noVersion && PLANTED(permitFromFirstRead)) ->
-          WHEN(PLANTED(permitFromLaterRead), my.sinceSeen = 0);
-          my.permit = MAX(my.permit, permitTime - my.sinceSeen);
-          reach(permitByRead, my.permit > 0 && !my.isVoter)
-       :: else
-       fi;
-       my.seen = thisVersion;
-       my.sinceSeen = 0 }
+       my.seen = thisVersion }
+
+  /* A read finds a version that is outdated, or that a failover undoes. It allows no swap. */
+  :: d_step { !my.awaited ->
+       printf("n%d reads a stale record\n", me);
+       WHEN(my.cluster != noCluster && my.seen != noVersion && PLANTED(permitFromRead),
+            my.permit = permitTime);
+       my.seen = oldVersion;
+       my.watched = 0 }
 
   /* The record seems to be missing, as the folder is not mounted. Each node of a claimed cluster
    * knows that there is one, and takes this as a failed call. Anything else is a mistake. */
-  :: d_step { LEADS && !my.awaited && PLANTED(missingIsAVersion) ->
-       printf("n%d finds no record, and takes that for a version\n", me);
-       my.seen = oldVersion;
-       my.sinceSeen = 0 }
   :: d_step { LEADS && (PLANTED(missingIsNone) ||
                         PLANTED(missingIfNeverSeen) && my.seen == noVersion) ->
        printf("n%d finds no record, and creates one that nobody else sees\n", me);
@@ -307,7 +293,6 @@ active proctype clock() {
        for (i : 0 .. NODES - 1) {
          WHEN(node[i].permit > 0, node[i].permit--);
          WHEN(node[i].swapPermit > 0, node[i].swapPermit--);
-         WHEN(node[i].seen != noVersion && node[i].sinceSeen < LONG, node[i].sinceSeen++);
          WHEN(node[i].seen == thisVersion && node[i].watched < claimWait, node[i].watched++)
        }
        WHEN(permitTime < claimWait && sinceAnnouncement < LONG, sinceAnnouncement++);

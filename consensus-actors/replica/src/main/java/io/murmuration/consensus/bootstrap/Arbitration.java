@@ -104,6 +104,11 @@ public final class Arbitration implements Permit {
             return replicas.isEmpty() || !replicas.get(0).group().equals(GroupSettings.STORE) ? null : replicas.get(0);
         }
 
+        boolean hearsLeader() {
+            ReplicaFacts store = store();
+            return store == null ? survey.hasLeader() : store.hearsLeader();
+        }
+
         long lastIndex() {
             ReplicaFacts store = store();
             return store == null ? 0 : store.lastIndex();
@@ -354,6 +359,10 @@ public final class Arbitration implements Permit {
 
     @Override
     public String whyNotServe(long now) {
+        return whyNotServe(calls.permits(seen.cluster(), now), now);
+    }
+
+    private String whyNotServe(boolean isPermitted, long now) {
         ClusterRecord record = calls.record();
         if (phase != Phase.SERVING) {
             return "this node's cluster is not the current one";
@@ -361,7 +370,7 @@ public final class Arbitration implements Permit {
             return "the record knows of later writes or leaders than the replica of this node";
         } else if (!intruding.isEmpty()) {
             return intruding;
-        } else if (calls.permits(seen.cluster(), now)) {
+        } else if (isPermitted) {
             return "";
         }
         boolean isLeased = settings.leaseMillis() > 0 || (record != null && record.leaseMillis > 0);
@@ -374,8 +383,7 @@ public final class Arbitration implements Permit {
 
     @Override
     public int votersForCommands() {
-        ClusterRecord record = calls.record();
-        return record != null && isCurrent() && record.state == State.FORMING ? Integer.MAX_VALUE : 0;
+        return calls.isForming(seen.cluster()) ? Integer.MAX_VALUE : 0;
     }
 
     @Override
@@ -612,10 +620,8 @@ public final class Arbitration implements Permit {
 
     private long intervalNanos() {
         ClusterRecord record = calls.record();
-        ReplicaFacts store = seen.store();
-        boolean hearsLeader = store == null ? seen.survey().hasLeader() : store.hearsLeader();
         long usual = record == null ? RENEW_NANOS : Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
-        if (phase == Phase.SERVING && hearsLeader && votersForCommands() == 0) {
+        if (phase == Phase.SERVING && seen.hearsLeader() && votersForCommands() == 0) {
             return usual;
         }
         return Math.min(usual, votersForCommands() > 0 ? SECOND / 5 : SECOND);
@@ -701,6 +707,9 @@ public final class Arbitration implements Permit {
         intruding = grounds.whyIntruding(seen);
         if (record != null && isCurrent()) {
             survival.look(record, seen.replicas(), now);
+            if (renewal == null && seen.hearsLeader()) {
+                leadPassing.renew(record, seen.replicas(), now);
+            }
             boolean isSilent = calls.unchangedNanos() > 0 || !calls.problem().isEmpty();
             if (isSilent && (store == null || !store.hearsLeader())) {
                 lookAround(now);
@@ -710,7 +719,7 @@ public final class Arbitration implements Permit {
                     return why;
                 }
             }
-            if (record.state == State.FORMING) {
+            if (votersForCommands() > 0) {
                 return "the new cluster takes no writes before it has " + settings.firstVoters() + " voters";
             }
         }
@@ -724,7 +733,9 @@ public final class Arbitration implements Permit {
             // A rollout stops here. It would replace the instances that have a working arbiter.
             return "this node cannot use its arbiter: " + problem();
         }
-        return problem().isEmpty() && behindNanos == null ? intruding : whyNotServe(now);
+        boolean isRenewed =
+                renewal == null ? calls.seemsRenewed(seen.cluster(), now) : calls.permits(seen.cluster(), now);
+        return problem().isEmpty() && behindNanos == null ? intruding : whyNotServe(isRenewed, now);
     }
 
     private boolean isImage(long now) {
@@ -766,7 +777,8 @@ public final class Arbitration implements Permit {
         }
         // A swap finds out as much as a read, so it takes the place of one.
         long interval = Math.min(RENEW_NANOS, record.permitMillis() * MILLI / 6);
-        if (own.isUrgent(record, store) || unrecorded != null || own.isDue(interval - interval / 8, now)) {
+        boolean isUrgent = own.isUrgent(record, store) || unrecorded != null;
+        if (isUrgent || own.isDue(interval - interval / 8, now)) {
             calls.swap(own.next(record, store, seen.fleet(), unrecorded, now), now);
         }
     }
@@ -882,6 +894,8 @@ public final class Arbitration implements Permit {
         ClusterRecord record = calls.record();
         if (calls.isStale(RENEW_NANOS, now)) {
             return "this node has built a cluster, and waits for the arbiter: " + calls.problem();
+        } else if (record != null && isCurrent() && !calls.isConfirmed()) {
+            claimed = record;
         } else if (record != null && isCurrent()) {
             claimed = null;
             store(noteOf(record));

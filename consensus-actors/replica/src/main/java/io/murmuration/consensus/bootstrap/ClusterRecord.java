@@ -47,6 +47,9 @@ public final class ClusterRecord {
     long cluster;
     State state = State.OPEN;
 
+    /** Whether its writer knew of no confirmed swap that has opened the cluster. */
+    boolean isOpening;
+
     /** When the cluster was claimed, by the wall clock of its claimant; 0 if it never was. */
     long beganMicros;
 
@@ -165,6 +168,9 @@ public final class ClusterRecord {
         lines.add("generation " + generation);
         lines.add("cluster " + Long.toHexString(cluster));
         lines.add("state " + state.name().toLowerCase(Locale.ROOT));
+        if (isOpening) {
+            lines.add("opening");
+        }
         lines.add("began " + beganMicros);
         lines.add("term " + term);
         lines.add("leader " + Long.toHexString(leader));
@@ -219,6 +225,7 @@ public final class ClusterRecord {
             case "generation" -> generation = number(words[1]);
             case "cluster" -> cluster = id(words[1]);
             case "state" -> state = State.valueOf(words[1].toUpperCase(Locale.ROOT));
+            case "opening" -> isOpening = true;
             case "began" -> beganMicros = number(words[1]);
             case "index" -> index = number(words[1]);
             case "term" -> term = number(words[1]);

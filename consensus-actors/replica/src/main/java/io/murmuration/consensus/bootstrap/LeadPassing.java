@@ -8,7 +8,10 @@ import io.murmuration.consensus.group.ReplicaFacts;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Lets other voters lead, as they may reach the arbiter where this node does not. */
+/**
+ * Keeps the groups that this node leads under a permit. It lets other voters lead, as they may
+ * reach the arbiter where this node does not (A-2).
+ */
 final class LeadPassing {
 
     /** Without a lease, a leader that cannot reach the arbiter only writes no backups. */
@@ -26,13 +29,27 @@ final class LeadPassing {
         workedNanos = now;
     }
 
+    /** Renews the record for other groups. The leader of the store does that for its own node. */
+    void renew(ClusterRecord record, List<ReplicaFacts> replicas, long now) {
+        boolean isDue = !calls.permits(record.cluster, now + record.permitMillis() * MILLI / 3 * 2);
+        if (isDue && calls.mayCall(now) && replicas.stream().anyMatch(ReplicaFacts::leads)) {
+            if (calls.hasAnsweredWithin(SECOND, now)) {
+                calls.swap(record.copy(), now);
+            } else {
+                calls.read(now);
+            }
+        }
+    }
+
     void look(List<ReplicaFacts> replicas, long now) {
         ClusterRecord record = calls.record();
         boolean leads = replicas.stream().anyMatch(ReplicaFacts::leads);
         long patience = record != null && record.leaseMillis > 0 ? record.leaseMillis * MILLI / 4 : UNLEASED_LEAD_NANOS;
+        // The next leader has no permit, so this one uses its own up.
+        boolean isPermitted = record != null && calls.permits(record.cluster, now + record.leaseMillis * MILLI / 20);
         if (!leads || calls.problem().isEmpty()) {
             workedNanos = now;
-        } else if (now - workedNanos >= patience) {
+        } else if (now - workedNanos >= patience && !isPermitted) {
             workedNanos = now;
             for (ReplicaFacts each : replicas) {
                 List<Long> others = each.voters().stream()

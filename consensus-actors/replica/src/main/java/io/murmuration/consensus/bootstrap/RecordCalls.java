@@ -1,5 +1,6 @@
 package io.murmuration.consensus.bootstrap;
 
+import io.murmuration.consensus.bootstrap.ClusterRecord.State;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -7,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * The calls of one node to the arbiter, one at a time, and what their answers prove.
  *
  * <p>A claimant waits for a whole lease on one version. So a version lets its cluster serve for
- * nearly that long from any moment at which it did not exist yet (A-2). Such a moment is the
- * sending of a call that found another version, or of the swap that wrote it.
+ * nearly that long from the sending of the swap that wrote it (A-2). Only a swap that the arbiter
+ * has confirmed proves anything. A read may come from a copy that lags, or show a swap that a
+ * failover undoes.
  */
 final class RecordCalls {
 
@@ -19,6 +21,25 @@ final class RecordCalls {
         TEST
     }
 
+    /** Until when a cluster may serve. */
+    private static final class Lease {
+        private long cluster;
+        private long untilNanos;
+
+        void extend(ClusterRecord record, long fromNanos) {
+            // Clocks may differ by 5 % in pace.
+            long until = fromNanos + record.permitMillis() * MILLI / 20 * 19;
+            if (record.cluster != cluster || until - untilNanos > 0) {
+                cluster = record.cluster;
+                untilNanos = until;
+            }
+        }
+
+        boolean covers(long asked, long now) {
+            return asked == cluster && now - untilNanos < 0;
+        }
+    }
+
     static final long MILLI = 1_000_000;
     static final long SECOND = 1_000 * MILLI;
 
@@ -26,6 +47,9 @@ final class RecordCalls {
     private static final long OVERDUE_NANOS = 2 * SECOND;
 
     private static final String SLOW = "it has not answered for " + OVERDUE_NANOS / SECOND + " s or more";
+
+    private static final String OUTDATED =
+            "it shows a version of the record that it refuses to replace: do not read from a copy or a cache";
 
     /**
      * A longer time between two looks is a pause of this process, and no silence of the arbiter.
@@ -66,8 +90,20 @@ final class RecordCalls {
     /** Since when this version is known, and the arbiter has failed no call. */
     private long unchangedNanos;
 
-    private long permittedCluster;
-    private long permitNanos;
+    /** Whether this version is from a confirmed swap of this process. */
+    private boolean isConfirmed;
+
+    /** Whether the last call was a swap that was refused. */
+    private boolean wasRefused;
+
+    private final Lease permit = new Lease();
+
+    /** The newest record of a cluster that may not be open yet. A stale read does not end that. */
+    private @Nullable ClusterRecord forming;
+
+    /** What the swaps of all nodes seem to permit. */
+    private final Lease renewed = new Lease();
+
     private long excusedNanos;
     private String problem = "";
 
@@ -146,7 +182,22 @@ final class RecordCalls {
     }
 
     boolean permits(long cluster, long now) {
-        return cluster == permittedCluster && now - permitNanos < 0;
+        return permit.covers(cluster, now);
+    }
+
+    /** Returns whether the record may still say that this cluster has taken no command. */
+    boolean isForming(long cluster) {
+        return forming != null && forming.cluster == cluster;
+    }
+
+    /** Returns whether some node seems to have a permit. Only readiness may rest on this. */
+    boolean seemsRenewed(long cluster, long now) {
+        return renewed.covers(cluster, now);
+    }
+
+    /** Returns whether the record as last found is from a confirmed swap of this process. */
+    boolean isConfirmed() {
+        return isConfirmed;
     }
 
     /** Returns whether this node has just tried in vain to learn which cluster is current. */
@@ -197,14 +248,22 @@ final class RecordCalls {
 
     void found(@Nullable String newVersion, @Nullable ClusterRecord found, long now) {
         boolean isOther = newVersion == null ? version != null : !newVersion.equals(version);
+        if (wasRefused && !isOther) {
+            failsWrites = true;
+            failed(OUTDATED, now);
+            return;
+        }
+        wasRefused = false;
+        isConfirmed &= !isOther;
         if (isOther && found != null && version != null) {
-            permit(found, seenNanos);
+            renewed.extend(found, seenNanos);
         }
         if (found == null) {
             excusedNanos = sentNanos + UNANSWERED_NANOS;
         }
         // Another node can write, so the next write of this one shows whether it can, too.
-        answered(isOther, now);
+        boolean isOwn = found != null && swapped != null && found.nonce == swapped.nonce;
+        answered(isOther && !isOwn, now);
         know(newVersion, found, isOther || !isKnown, now);
     }
 
@@ -212,11 +271,14 @@ final class RecordCalls {
     @Nullable
     ClusterRecord swapped(@Nullable String newVersion, long now) {
         ClusterRecord written = newVersion == null ? null : swapped;
-        answered(true, now);
+        wasRefused = written == null;
+        answered(written != null || !problem.equals(OUTDATED), now);
         if (written == null) {
             isFresh = false;
         } else {
-            permit(written, sentNanos);
+            isConfirmed = true;
+            permit.extend(written, sentNanos);
+            renewed.extend(written, sentNanos);
             know(newVersion, written, true, now);
         }
         return written;
@@ -238,6 +300,7 @@ final class RecordCalls {
 
     void failed(String why, long now) {
         failsWrites |= call != Call.READ;
+        wasRefused = false;
         isFresh = false;
         call = Call.NONE;
         problem = why;
@@ -254,14 +317,9 @@ final class RecordCalls {
         record = found;
         seenNanos = sentNanos;
         answeredNanos = now;
-    }
-
-    private void permit(ClusterRecord found, long fromNanos) {
-        // Clocks may differ by 5 % in pace.
-        long until = fromNanos + found.permitMillis() * MILLI / 20 * 19;
-        if (found.cluster != permittedCluster || until - permitNanos > 0) {
-            permittedCluster = found.cluster;
-            permitNanos = until;
+        ClusterRecord last = forming;
+        if (found != null && (last == null || found.store != last.store || found.generation >= last.generation)) {
+            forming = found.state == State.FORMING || (found.isOpening && !isConfirmed) ? found : null;
         }
     }
 }

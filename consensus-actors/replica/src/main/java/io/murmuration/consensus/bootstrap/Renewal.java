@@ -18,6 +18,7 @@ final class Renewal {
     private final long process;
     private final long term;
     private boolean hasWritten;
+    private boolean hasOpened;
     private long writtenNanos;
     private long roundNanos;
 
@@ -50,7 +51,7 @@ final class Renewal {
 
     /** Returns whether the record has to be written before the next regular time. */
     boolean isUrgent(ClusterRecord record, ReplicaFacts store) {
-        return !hasWritten || !recorded.covers(asked) || opens(record, store);
+        return !hasWritten || !recorded.covers(asked) || opens(record, store) || record.isOpening;
     }
 
     /** Returns whether the record knows a later leader, as it does if this one is deposed. */
@@ -86,6 +87,7 @@ final class Renewal {
             next.state = State.OPEN;
             next.isWhole = false;
         }
+        next.isOpening = !hasOpened && (record.isOpening || opens(record, store));
         next.backup = backup == null ? record.backup : backup;
         next.leaseMillis = settings.leaseMillis();
         // Other nodes may still serve under a longer lease.
@@ -113,6 +115,7 @@ final class Renewal {
         if (record.term == term) {
             leasedNanos = hasWritten ? leasedNanos : now;
             hasWritten = true;
+            hasOpened |= record.state == State.OPEN;
             writtenNanos = now;
             recorded = record.quiet;
             // By then, the replica counts these commands in its reliance.

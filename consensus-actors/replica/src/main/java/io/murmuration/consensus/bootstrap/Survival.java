@@ -44,7 +44,7 @@ final class Survival {
             Survivor last = record.survivors.get(each.group());
             Survivor own = new Survivor(each.replica(), each.term());
             boolean mayAsk = record.letsSurvive(each.group(), each.replica(), each.lastTerm());
-            if (each.isSealed() && own.equals(last)) {
+            if (each.isSealed() && own.equals(last) && calls.isConfirmed()) {
                 effects.takeOver(each.group(), each.term());
             } else if (mayAsk && now - since >= MISSING_NANOS && calls.mayCall(now)) {
                 askForVote(record, each, now);
@@ -54,13 +54,14 @@ final class Survival {
 
     private void askForVote(ClusterRecord record, ReplicaFacts voter, long now) {
         Survivor last = record.survivors.get(voter.group());
+        Survivor own = new Survivor(voter.replica(), voter.term());
         if (!calls.hasAnsweredWithin(SECOND, now)) {
             calls.read(now);
-        } else if (!voter.isSealed() || (last != null && last.term() >= voter.term())) {
+        } else if (!voter.isSealed() || (last != null && last.term() >= voter.term() && !own.equals(last))) {
             effects.seal(voter.group());
         } else {
             ClusterRecord next = record.copy();
-            next.survivors.put(voter.group(), new Survivor(voter.replica(), voter.term()));
+            next.survivors.put(voter.group(), own);
             calls.swap(next, now);
         }
     }

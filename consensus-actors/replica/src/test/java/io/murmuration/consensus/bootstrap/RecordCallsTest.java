@@ -4,11 +4,14 @@ import static io.murmuration.consensus.bootstrap.RecordCalls.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.membership.member.Address;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -39,9 +42,12 @@ class RecordCallsTest {
             end
             """;
 
-    private final Arbitration.Effects nothing = (Arbitration.Effects) Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {Arbitration.Effects.class}, (proxy, method, all) -> null);
-    private final RecordCalls calls = new RecordCalls(nothing, new SplittableRandom(1), 0);
+    private final List<String> done = new ArrayList<>();
+    private final Arbitration.Effects effects = (Arbitration.Effects) Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Arbitration.Effects.class},
+            (proxy, method, all) -> done.add(method.getName()));
+    private final RecordCalls calls = new RecordCalls(effects, new SplittableRandom(1), 0);
 
     private static ClusterRecord record() {
         return ClusterRecord.decode(STORED.getBytes(StandardCharsets.UTF_8));
@@ -90,16 +96,111 @@ class RecordCallsTest {
     }
 
     @Test
-    void aReadPermitsOnlyFromAnEarlierReadOfAnotherVersion() {
+    void aReadPermitsNothingAndShowsARenewalFromAnEarlierReadOfAnotherVersion() {
         read(0, null, 0);
         read(1, "v1", 1);
         read(2, "v1", 3);
-        assertThat(calls.permits(CLUSTER, 3 * SECOND)).isFalse();
+        assertThat(calls.seemsRenewed(CLUSTER, 3 * SECOND)).isFalse();
 
         read(7, "v2", 8);
 
-        assertThat(calls.permits(CLUSTER, 21 * SECOND - 1)).isTrue();
-        assertThat(calls.permits(CLUSTER, 21 * SECOND)).isFalse();
+        assertThat(calls.permits(CLUSTER, 8 * SECOND)).isFalse();
+        assertThat(calls.seemsRenewed(CLUSTER, 21 * SECOND - 1)).isTrue();
+        assertThat(calls.seemsRenewed(CLUSTER, 21 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aClusterFormsUntilARecordShowsThatItsOpeningWasConfirmed() {
+        read(0, "v1", 0);
+        read(1, null, 1);
+        assertThat(calls.isForming(CLUSTER)).isTrue();
+        ClusterRecord open = record();
+        open.state = ClusterRecord.State.OPEN;
+        open.isOpening = true;
+
+        calls.read(SECOND);
+        calls.found("v2", open.copy(), SECOND);
+        assertThat(calls.isForming(CLUSTER)).isTrue();
+
+        open.isOpening = false;
+        calls.read(SECOND);
+        calls.found("v3", open.copy(), SECOND);
+        assertThat(calls.isForming(CLUSTER)).isFalse();
+    }
+
+    @Test
+    void aVersionThatIsShownAfterItsSwapWasRefusedIsAProblem() {
+        read(0, "v1", 0);
+        calls.swap(record(), 0);
+        calls.swapped(null, 0);
+
+        read(0, "v1", 0);
+
+        assertThat(calls.problem()).contains("refuses to replace");
+        assertThat(calls.mayCall(0)).isFalse();
+        read(1, "v2", 1);
+        assertThat(calls.problem()).isEmpty();
+    }
+
+    @Test
+    void aSwapThatFailsAndIsThenReadStaysAProblem() {
+        ClusterRecord sent = record();
+        calls.swap(sent, 0);
+        calls.failed("not confirmed", 0);
+
+        calls.read(SECOND);
+        calls.found("v1", sent.copy(), SECOND);
+
+        assertThat(calls.problem()).isEqualTo("not confirmed");
+        assertThat(calls.isConfirmed()).isFalse();
+    }
+
+    @Test
+    void aSurvivorThatOnlyReadsItsVoteSwapsAgainBeforeItTakesOver() {
+        Survival survival = new Survival(calls, effects);
+        List<ReplicaFacts> sealed = List.of(new ReplicaFacts(
+                "store", 0xb, 7, 6, 9, 9, 9, false, false, true, true, List.of(), 16, QuietTimes.NONE));
+        survival.look(record(), sealed, 0);
+        read(2, "v1", 2);
+
+        survival.look(record(), sealed, 2 * SECOND);
+        calls.swapped("v2", 2 * SECOND);
+        survival.look(record(), sealed, 2 * SECOND);
+
+        assertThat(done).containsExactly("read", "swap", "takeOver");
+    }
+
+    @Test
+    void theLeaderOfAnotherGroupGetsItsPermitByASwapOfItsOwn() {
+        LeadPassing lead = new LeadPassing(calls, effects, new SplittableRandom(1), 0);
+        List<ReplicaFacts> leading = List.of(
+                new ReplicaFacts("own", 0xb, 7, 7, 9, 9, 8, true, true, false, false, List.of(), 16, QuietTimes.NONE));
+        read(0, "v1", 0);
+
+        lead.renew(record(), leading, 0);
+        calls.swapped("v2", 0);
+        lead.renew(record(), leading, SECOND);
+
+        assertThat(done).containsExactly("read", "swap");
+        assertThat(calls.permits(CLUSTER, SECOND)).isTrue();
+    }
+
+    @Test
+    void aClaimThatIsOnlyReadIsSwappedAgainBeforeItsClusterStarts() {
+        GenerationNote note = new GenerationNote(GenerationNote.Kind.UNCLAIMED, 1, -1, 2, CLUSTER, "v0");
+        Arbitration node = new Arbitration(
+                new Arbitration.Settings(1, 20_000, 1, 1, 0, 0),
+                CLUSTER,
+                note,
+                new SplittableRandom(1),
+                new Arbitration.Start(effects, 0));
+        node.listed(List.of(), 0);
+
+        node.found("v1", record(), 0);
+        assertThat(done).containsExactly("read", "swap");
+        node.swapped("v2", 0);
+
+        assertThat(done).endsWith("start");
     }
 
     @Test

@@ -141,6 +141,23 @@ class ArbiterTest {
     }
 
     @Test
+    void theGroupOfTheApplicationServesWhicheverNodeLeadsTheStore() {
+        try (Platform platform = platform(true, "")) {
+            platform.atStart = each -> each.coordination.run(Memo.REPLICATED);
+            Instance one = platform.start(3).get(0);
+            platform.pass(A_WHILE);
+
+            for (var voter : platform.status().replicas()) {
+                platform.await(one.coordination.admin().transfer(voter.address().replica()));
+                platform.pass(A_WHILE.multipliedBy(2));
+
+                platform.await(one.coordination.ask(Memo.REPLICATED).apply("again"));
+                assertThat(writes(platform, one, "again")).isTrue();
+            }
+        }
+    }
+
+    @Test
     void theSurvivorOfTwoKeepsTheGroupOfTheApplication() {
         try (Platform platform = platform(true, "expect = 1")) {
             platform.atStart = each -> each.coordination.run(Memo.REPLICATED);

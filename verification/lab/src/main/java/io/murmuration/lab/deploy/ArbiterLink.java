@@ -39,6 +39,10 @@ final class ArbiterLink implements ArbiterCalls {
     private final Deployment world;
     private final MemoryArbiter arbiter;
     private String whyNoBackup = "";
+    private Arbiter.@Nullable Stored deposed;
+
+    /** Until when the node may know only a stale record. */
+    private long misledNanos = Long.MIN_VALUE;
 
     ArbiterLink(Node node) {
         this.node = node;
@@ -84,21 +88,67 @@ final class ArbiterLink implements ArbiterCalls {
         return arbiter.toString();
     }
 
+    /** What some instances still reach when they are cut off from the arbiter. */
+    private enum Remnant {
+        LAGGING_COPY,
+        /** It shows the swaps that it takes, confirms none, and forgets them in the end. */
+        DEPOSED_PRIMARY,
+        NOTHING
+    }
+
+    private Remnant remnant() {
+        if (world.troubles.reachesArbiter(node.place)) {
+            deposed = null;
+            return Remnant.NOTHING;
+        }
+        deposed = deposed == null ? arbiter.read(MemoryArbiter.RECORD).orElse(null) : deposed;
+        return Remnant.values()[node.place % Remnant.values().length];
+    }
+
     @Override
     public void read(long cluster, long unnoted, Answers answers) {
-        call(
-                () -> {
-                    String version = arbiter.read(MemoryArbiter.RECORD)
-                            .map(Arbiter.Stored::version)
-                            .orElse(null);
-                    ClusterRecord record = arbiter.record;
-                    return () -> answers.found(version, record, new Beside(false, false, false));
-                },
-                answers::failed);
+        Remnant remnant = remnant();
+        if (remnant == Remnant.DEPOSED_PRIMARY) {
+            mislead(Optional.ofNullable(deposed), answers);
+        } else if (remnant == Remnant.LAGGING_COPY) {
+            mislead(arbiter.before((20 + node.place % 5 * 10) * SECOND), answers);
+        } else if (world.troubles.isArbiterShaky() && node.random.nextInt(6) == 0) {
+            mislead(arbiter.before(node.random.nextLong(60 * SECOND)), answers);
+        } else {
+            call(
+                    () -> {
+                        Optional<Arbiter.Stored> stored = arbiter.read(MemoryArbiter.RECORD);
+                        return () -> {
+                            misledNanos = Math.min(misledNanos, world.nowNanos() + SECOND);
+                            show(stored, answers);
+                        };
+                    },
+                    answers::failed);
+        }
+    }
+
+    private void mislead(Optional<Arbiter.Stored> stale, Answers answers) {
+        world.tally().add(Count.READS_STALE);
+        troubleNanos = Math.max(troubleNanos, world.nowNanos() + MILLI);
+        misledNanos = Long.MAX_VALUE;
+        node.after(MILLI, () -> show(stale, answers));
+    }
+
+    private static void show(Optional<Arbiter.Stored> stored, Answers answers) {
+        answers.found(
+                stored.map(Arbiter.Stored::version).orElse(null),
+                stored.map(each -> ClusterRecord.decode(each.bytes())).orElse(null),
+                new Beside(false, false, false));
     }
 
     @Override
     public void swap(@Nullable String version, byte[] record, Answers answers) {
+        if (remnant() == Remnant.DEPOSED_PRIMARY
+                && deposed != null
+                && deposed.version().equals(version)) {
+            world.tally().add(Count.SWAPS_UNCONFIRMED);
+            deposed = new Arbiter.Stored("u" + world.nowNanos(), record);
+        }
         if (node.life.state() == NodeLife.State.CLAIMING) {
             world.moment(node, Count.FAULTS_IN_CLAIM);
         }
@@ -127,7 +177,8 @@ final class ArbiterLink implements ArbiterCalls {
     public void report(Arbitration known) {
         whyNoBackup = known.whyNoBackup();
         Invariant.NO_FALSE_ALARM.require(
-                !known.problem().startsWith("its record"), () -> node + " says of the arbiter: " + known.problem());
+                world.nowNanos() < misledNanos || !known.problem().startsWith("its record"),
+                () -> node + " says of the arbiter: " + known.problem());
     }
 
     @Override

@@ -14,6 +14,10 @@ enum Count {
     LOCKS,
     ANSWERS_LOST,
     CALLS_LATE,
+    /** Reads of a copy that lags, or of a deposed primary. */
+    READS_STALE,
+    /** Swaps that only a deposed primary has taken. */
+    SWAPS_UNCONFIRMED,
     UNLISTED,
     /** Answers of a former cluster without a lease, which could not read the record. */
     ANSWERS_OF_FORMER,

@@ -33,7 +33,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     static final int CLIENTS = 4;
 
     final Judge judge = new Judge(this);
-    final MemoryArbiter arbiter = new MemoryArbiter(judge);
+    final MemoryArbiter arbiter = new MemoryArbiter(judge, this::nowNanos);
     final Troubles troubles = new Troubles(this);
     final List<Locker> lockers = new ArrayList<>();
 

@@ -10,9 +10,11 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The arbiter that all instances share. It never fails; {@link ArbiterLink} does. */
@@ -28,11 +30,20 @@ final class MemoryArbiter implements Arbiter {
 
     private final Judge judge;
     private final Map<String, byte[]> files = new TreeMap<>();
+    private final LongSupplier clock;
+    private final NavigableMap<Long, Stored> history = new TreeMap<>();
     private Optional<Stored> stored = Optional.empty();
     private long versions;
 
-    MemoryArbiter(Judge judge) {
+    MemoryArbiter(Judge judge, LongSupplier clock) {
         this.judge = judge;
+        this.clock = clock;
+    }
+
+    /** Returns the record as a copy shows it that lags by this time. */
+    Optional<Stored> before(long nanos) {
+        return Optional.ofNullable(history.floorEntry(clock.getAsLong() - nanos))
+                .map(Map.Entry::getValue);
     }
 
     @Override
@@ -46,6 +57,7 @@ final class MemoryArbiter implements Arbiter {
             return Optional.empty();
         }
         stored = Optional.of(new Stored("v" + ++versions, bytes));
+        history.put(clock.getAsLong(), stored.orElseThrow());
         record = ClusterRecord.decode(bytes);
         judge.recorded(record);
         return stored.map(Stored::version);

@@ -55,6 +55,11 @@ class DeploymentSimulationTest {
         assertHolds(9582, 35750);
     }
 
+    @Test
+    void staleReadsAndUnconfirmedSwapsGiveNoPermitNoTakeOverAndNoOpening() {
+        assertHolds(7, 40, 640);
+    }
+
     private static void assertHolds(long... seeds) {
         for (long seed : seeds) {
             SeedRun run = SIMULATOR.run(seed);

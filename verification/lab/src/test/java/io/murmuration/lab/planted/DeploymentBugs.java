@@ -57,8 +57,17 @@ final class DeploymentBugs {
             Bug.of("arbiter", "a permit outlasts the wait of a claimant")
                     .at("bootstrap.RecordCalls", "MILLI / 20 * 19;", "MILLI * 3;")
                     .foundBy("ONE_CLUSTER"),
+            Bug.of("arbiter", "a read gives a permit")
+                    .at(
+                            "bootstrap.RecordCalls",
+                            "return permit.covers(cluster, now);",
+                            "return renewed.covers(cluster, now);")
+                    .foundBy("ONE_CLUSTER"),
             Bug.of("arbiter", "one of two voters takes over without the record")
-                    .at("bootstrap.Survival", "each.isSealed() && own.equals(last)", "each.isSealed()")
+                    .at(
+                            "bootstrap.Survival",
+                            "each.isSealed() && own.equals(last) && calls.isConfirmed()",
+                            "each.isSealed()")
                     .foundBy("WRITES_KEPT", "TOKENS_RISE", "ONE_HOLDER", "SOUND"),
             Bug.of("arbiter", "a claim forgets the quiet times of the record")
                     .at("bootstrap.ClusterRecord", "next.quiet = former.quiet;", "")
