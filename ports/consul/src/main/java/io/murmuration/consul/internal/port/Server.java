@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consul.internal.agent.Agent;
 import io.murmuration.consul.internal.agent.Maintenances;
@@ -110,7 +111,7 @@ final class Server {
         senders = new Senders(coordination, thread, keys);
         status = new StatusRoutes(coordination, thread, datacenters);
         kvRoutes = new KvRoutes(kv, thread, datacenters, settings.memoryBytes() / 4);
-        sessions = new NodeSessions(coordination, thread, agent, view);
+        sessions = new NodeSessions(coordination, Timing.of(system), thread, agent, view);
         routes = new Routes(
                         senders,
                         status,
@@ -118,7 +119,7 @@ final class Server {
                         new AgentRoutes(agent, maintenances, view, members, this::restored),
                         kvRoutes)
                 .with(new SessionRoutes(coordination, thread, sessions, kvRoutes, datacenters));
-        lookUps = new LookUps(node, thread, view, members, routes::answer);
+        lookUps = new LookUps(node, thread, view, members, request -> sessions.answer(request, routes::answer));
     }
 
     /** @param open returns how many connections the port has */

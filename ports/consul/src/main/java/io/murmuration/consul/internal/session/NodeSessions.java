@@ -15,10 +15,13 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.consul.ConsulRequest;
 import io.murmuration.consensus.consul.SessionKeys;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consul.internal.agent.Agent;
+import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.call.PortThread;
 import io.murmuration.consul.internal.call.Refusal;
+import io.murmuration.consul.internal.call.Request;
 import io.murmuration.consul.internal.catalog.CatalogView;
 import io.murmuration.consul.internal.catalog.CheckResult;
 import io.murmuration.consul.internal.catalog.InstanceEntry;
@@ -37,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,16 +49,13 @@ import org.slf4j.LoggerFactory;
  * What a node does for the sessions that have checks at it. It renews the lease with which they
  * end, and ends those whose checks have failed. For the port's thread.
  *
- * <p>A node is dead for its sessions when the leader has not heard of it for {@link #TTL}. Gossip
- * is not asked, as a node that is cut off takes all others for dead. The next process of a node
- * takes the lease over, so a quick restart ends no session.
+ * <p>A node is dead for its sessions when its {@link NodeLease} has expired. Gossip is not asked,
+ * as a node that is cut off takes all others for dead. The next process of a node takes the lease
+ * over, so a quick restart ends no session.
  */
 public final class NodeSessions {
 
-    static final Duration TTL = Duration.ofSeconds(10);
-
     private static final Logger LOG = LoggerFactory.getLogger(NodeSessions.class);
-    private static final Duration RENEWAL = Duration.ofSeconds(2);
 
     /** A request waits so long for the lease and the checks of this node. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -64,6 +65,8 @@ public final class NodeSessions {
     private final PortThread thread;
     private final Agent agent;
     private final CatalogView view;
+    private final NodeLease lease;
+    private final HolderReads reads;
     private final CompletableFuture<Void> restored = new CompletableFuture<>();
 
     /** The checks of services, by session. */
@@ -77,24 +80,32 @@ public final class NodeSessions {
 
     private @Nullable RangeCopy copy;
     private @Nullable CompletionStage<Void> joining;
-    private long lease;
     private boolean isBound;
     private boolean isEnding;
     private boolean isClosed;
 
-    public NodeSessions(Coordination coordination, PortThread thread, Agent agent, CatalogView view) {
+    public NodeSessions(Coordination coordination, Timing timing, PortThread thread, Agent agent, CatalogView view) {
         kv = coordination.kv();
         leases = coordination.leases();
         this.thread = thread;
         this.agent = agent;
         this.view = view;
+        lease = new NodeLease(leases, timing, ended -> thread.execute(() -> ended(ended)));
+        reads = new HolderReads(thread, lease);
+    }
+
+    /** Answers a request by these routes, unless it is a read that {@link HolderReads} fails. */
+    public CompletionStage<Answer> answer(Request request, Function<Request, CompletionStage<Answer>> routes) {
+        return reads.answer(request, routes);
     }
 
     /** Call it when this node is a member. */
     public void start() {
         copy = new RangeCopy(kv, SessionKeys.checked(agent.node(), ""), thread, this::changed);
         copy.start();
-        renew();
+        lease.renew();
+        reads.look();
+        tick();
     }
 
     /** Call it when this node has its registrations back. Before that, no check is missing. */
@@ -103,26 +114,21 @@ public final class NodeSessions {
         look();
     }
 
-    private void renew() {
-        if (isClosed) {
-            return;
+    private void tick() {
+        if (!isClosed) {
+            thread.after(NodeLease.RENEWAL, this::tick);
+            joined();
+            look();
         }
-        // A request that waits for a leader that is gone must not hold the next one back.
-        thread.after(RENEWAL, this::renew);
-        long renewed = lease;
-        if (renewed != 0) {
-            thread.take(leases.within(RENEWAL.multipliedBy(2)).keepAlive(renewed))
-                    .whenComplete((done, failure) -> {
-                        if (renewed == lease && failure != null && isGone(failure)) {
-                            LOG.warn("Consul's sessions of this node have ended: the leader has not heard of it");
-                            lease = 0;
-                            isBound = false;
-                            joined();
-                        }
-                    });
+    }
+
+    private void ended(long ended) {
+        if (ended == lease.id() && !isClosed) {
+            LOG.warn("Consul's sessions of this node have ended: the leader has not heard of it");
+            lease.use(0);
+            isBound = false;
+            joined();
         }
-        joined();
-        look();
     }
 
     static boolean isGone(Throwable failure) {
@@ -137,16 +143,20 @@ public final class NodeSessions {
             return running == null ? PortThread.done() : running;
         }
         Bytes key = SessionKeys.agent(agent.node());
+        long asked = thread.nowNanos();
         CompletionStage<Void> bound = thread.take(kv.find(Op.Range.of(key), ReadMode.LINEARIZABLE))
                 .thenCompose(read -> {
                     long former = read.first().map(KeyValue::session).orElse(0L);
                     if (former != 0) {
-                        lease = former;
-                        return thread.take(leases.keepAlive(former));
+                        lease.use(former);
+                        return thread.take(leases.keepAlive(former)).thenRun(() -> lease.heard(asked));
                     }
-                    return (lease == 0 ? thread.take(leases.grant(TTL)) : CompletableFuture.completedStage(lease))
+                    // Reads go on in a store that has no room for the lease.
+                    lease.heard(asked);
+                    long own = lease.id();
+                    return (own == 0 ? thread.take(leases.grant(NodeLease.TTL)) : CompletableFuture.completedStage(own))
                             .thenCompose(granted -> {
-                                lease = granted;
+                                lease.use(granted);
                                 return kv.commitConsul(Txn.of(new Op.Put(key, Bytes.EMPTY, granted, false)));
                             })
                             .thenAccept(result -> {});
@@ -305,6 +315,8 @@ public final class NodeSessions {
     /** Leaves the lease to the next process of this node. */
     public void close() {
         isClosed = true;
+        lease.close();
+        reads.close();
         if (copy != null) {
             copy.close();
         }
