@@ -57,6 +57,11 @@ public enum Beside {
         return Bytes.wrap(Arrays.copyOfRange(beside.toArray(), prefix.length(), beside.size()));
     }
 
+    /** Says whether an entry is a lock that has a holder, whose id makes it longer. */
+    public static boolean isHeldLock(Bytes key, int valueBytes) {
+        return valueBytes == KeyLock.BYTES && key.startsWith(LOCK.prefix());
+    }
+
     public static Bytes encodeFlags(long flags) {
         return Bytes.of(Long.toUnsignedString(flags));
     }

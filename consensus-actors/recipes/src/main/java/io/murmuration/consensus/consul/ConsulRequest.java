@@ -31,8 +31,8 @@ public sealed interface ConsulRequest {
     /**
      * Runs all steps at one revision, or none.
      *
-     * @param asOf a revision at which the client still waited. A lock that was granted or confirmed
-     *     later is not released, as the client may have given this request up
+     * @param asOf a revision at which the client still waited. A lock that has changed later is
+     *     neither granted nor released, as the client may have given this request up
      */
     record Steps(List<ConsulStep> steps, long asOf) implements ConsulRequest {
 

@@ -18,7 +18,8 @@ import java.nio.ByteBuffer;
 public record ConsulSession(
         String node, boolean deletes, long delayMillis, long ttlMillis, String user, Bytes description) {
 
-    private static final long LONGEST_MILLIS = 86_400_000;
+    /** A session lasts for twice its TTL, which is at most a day. */
+    private static final long LONGEST_MILLIS = 2 * 86_400_000L;
 
     public static ConsulSession of(KeyValue entry) {
         return read(new Input(ByteBuffer.wrap(entry.value().toArray())));
@@ -29,7 +30,7 @@ public record ConsulSession(
         Input.check(
                 Math.min(session.delayMillis, session.ttlMillis) >= 0
                         && Math.max(session.delayMillis, session.ttlMillis) <= LONGEST_MILLIS,
-                "the TTL or the delay of a session is not between 0 and 24 h");
+                "the TTL or the delay of a session is not between 0 and 48 h");
         return session;
     }
 

@@ -13,6 +13,12 @@ import java.util.List;
 public record ConsulStep(
         Verb verb, Bytes key, List<KeyRange> ranges, Bytes value, long flags, long index, String session) {
 
+    /** The flags by which Consul's libraries mark the key of a lock. */
+    public static final long LOCK_FLAGS = 0x2ddccbc058a50c18L;
+
+    /** The flags by which they mark the keys of a semaphore. */
+    public static final long SEMAPHORE_FLAGS = 0xe0f69a2baa414de0L;
+
     /** Consul's verbs for keys. The ordinal is in the log: only append. */
     public enum Verb {
         SET,

@@ -86,12 +86,37 @@ public final class ConsulStoreCommand implements StoreCommand {
                 answerBytes += Limits.ANSWER_BYTES;
             }
         }
-        ConsulStep only = steps().size() == 1 ? steps().get(0) : null;
-        boolean isLock = only != null && (only.verb() == Verb.LOCK || only.verb() == Verb.UNLOCK);
-        return new Growth(
-                bytes,
-                only != null && isLock ? reserveFor(only.value().size()) : Reserve.NONE,
-                Math.min(Limits.ANSWER_BYTES, answerBytes));
+        answerBytes = Math.min(Limits.ANSWER_BYTES, answerBytes);
+        if (steps().size() != 1 || steps().get(0).value().size() > Reserve.LEASED_VALUE_BYTES) {
+            return new Growth(bytes, Reserve.NONE, answerBytes);
+        }
+        ConsulStep only = steps().get(0);
+        if (only.verb() == Verb.LOCK || only.verb() == Verb.UNLOCK) {
+            return growthOfLock(only, bytes);
+        }
+        boolean isSemaphore = only.verb() == Verb.CAS && only.flags() == ConsulStep.SEMAPHORE_FLAGS;
+        return new Growth(bytes, isSemaphore ? Reserve.WORK : Reserve.NONE, answerBytes);
+    }
+
+    /**
+     * Only what ends with the session may use the reserve for leased keys, or released keys would
+     * use it up for good. Consul's own recipes delete their keys, so these have more room than
+     * others that stay.
+     */
+    private Growth growthOfLock(ConsulStep step, long bytes) {
+        ConsulSession session = table.session(step.session());
+        boolean deletes = session != null && session.deletes();
+        boolean isRecipe = step.flags() == ConsulStep.LOCK_FLAGS || step.flags() == ConsulStep.SEMAPHORE_FLAGS;
+        Reserve staying = isRecipe ? Reserve.WORK : Reserve.RELEASED_KEYS;
+        KeyValue lock = table.keys().get(Beside.LOCK.of(step.key()));
+        if (step.verb() == Verb.UNLOCK) {
+            // This release keeps a key that would have ended with its session.
+            boolean keeps = deletes && KeyLock.of(lock).holder().equals(step.session());
+            return Growth.of(keeps ? bytes + Growth.ofKey(step.key().size(), 0, false) : bytes, staying);
+        }
+        boolean addsOnlyHolder =
+                lock != null && bytes <= KeyLock.BYTES - lock.value().size();
+        return Growth.of(bytes, deletes || addsOnlyHolder ? Reserve.LEASED_KEYS : staying);
     }
 
     private static Reserve reserveFor(int valueBytes) {

@@ -115,6 +115,7 @@ final class ConsulTxn {
     private @Nullable Cause obstacle(ConsulStep step, Draft draft, long asOf) {
         Cause ofIndex = draft.modifyIndex() == step.index() ? null : Cause.OTHER_INDEX;
         Cause ofSession = draft.holder.equals(step.session()) ? null : Cause.OTHER_SESSION;
+        Cause ofTime = draft.storedLock != null && draft.storedLock.modRevision() > asOf ? Cause.OVERTAKEN : null;
         return switch (step.verb()) {
             case SET, DELETE, GET_OR_EMPTY, DELETE_TREE, GET_TREE -> null;
             case CAS -> ofIndex;
@@ -123,13 +124,11 @@ final class ConsulTxn {
             case CHECK_INDEX -> draft.exists ? ofIndex : Cause.NO_KEY;
             case CHECK_SESSION -> draft.exists ? ofSession : Cause.NO_KEY;
             case CHECK_NOT_EXISTS -> draft.exists ? Cause.KEY_EXISTS : null;
-            case LOCK -> obstacleToLock(step.session(), draft);
-            case UNLOCK -> {
-                if (draft.holder.isEmpty() || ofSession != null) {
-                    yield Cause.OTHER_SESSION;
-                }
-                yield draft.storedLock != null && draft.storedLock.modRevision() > asOf ? Cause.OVERTAKEN : null;
+            case LOCK -> {
+                Cause ofLock = obstacleToLock(step.session(), draft);
+                yield ofLock == null ? ofTime : ofLock;
             }
+            case UNLOCK -> draft.holder.isEmpty() || ofSession != null ? Cause.OTHER_SESSION : ofTime;
         };
     }
 

@@ -30,9 +30,11 @@ public enum Reserve {
     LEASED_KEYS(2, "small keys with a lease"),
     /**
      * What consumers of queues write before they acknowledge, the effects of stored messages, and
-     * the containers for the locks of ZooKeeper's clients. It has no room of its own.
+     * the containers for the locks of ZooKeeper's and Consul's clients. It has no room of its own.
      */
     WORK(3, "results of consumers"),
+    /** Keys that a lock of Consul creates, and that stay after it. It has no room of its own. */
+    RELEASED_KEYS(1, "keys that stay after their lock"),
     /** A transaction that deletes at least as much as it puts. It has no room of its own. */
     EXCHANGE(3, "transactions that free space");
 
@@ -66,7 +68,7 @@ public enum Reserve {
      */
     public long ownBytes(long heldBytes, long quotaBytes) {
         return switch (this) {
-            case NONE, WORK, EXCHANGE -> 0;
+            case NONE, WORK, RELEASED_KEYS, EXCHANGE -> 0;
             case LOCKS -> Math.min(MAX_LOCK_BYTES, heldBytes / 5);
             case ELECTIONS, SESSIONS, LEASES -> Math.min(MAX_OWN_BYTES, heldBytes / 32);
             default -> Math.min(MAX_OWN_BYTES, Math.min(heldBytes / 128, quotaBytes / 4));

@@ -44,8 +44,7 @@ final class KeyUsage {
             new Prefix("/_auth/", Reserve.ADMINISTRATION),
             new Prefix(SessionKeys.AGENTS, Reserve.SERVICES),
             new Prefix(SessionKeys.SESSIONS, Reserve.LEASED_KEYS),
-            new Prefix(SessionKeys.CHECKED, Reserve.LEASED_KEYS),
-            new Prefix(Beside.LOCK.prefix(), Reserve.LEASED_KEYS));
+            new Prefix(SessionKeys.CHECKED, Reserve.LEASED_KEYS));
 
     /** Recipes that write ordinary keys. */
     private static final List<Prefix> ORDINARY = List.of(
@@ -66,7 +65,7 @@ final class KeyUsage {
             if (QueueKey.isOurs(key)) {
                 return QueueKey.isConsumer(key) ? Reserve.CONSUMERS : Reserve.NONE;
             }
-            return find(RESERVED, key, Reserve.NONE);
+            return Beside.isHeldLock(key, valueBytes) ? Reserve.LEASED_KEYS : find(RESERVED, key, Reserve.NONE);
         } else if (TopicKeys.isPositionOrRetention(key)) {
             return Reserve.CONSUMERS;
         }

@@ -125,6 +125,28 @@ class StoreConsulTest {
     }
 
     @Test
+    void anAcquireThatWasGivenUpTakesNoLockThatWasReleasedSince() {
+        String session = open(false);
+        ConsulRequest late = new ConsulRequest.Steps(List.of(step(Verb.LOCK, "a", session)), store.revision());
+        acquire("a", session);
+        run(step(Verb.UNLOCK, "a", session));
+
+        assertThat(ask(late).failures()).extracting(Failure::cause).containsExactly(Cause.OVERTAKEN);
+    }
+
+    @Test
+    void aHolderOfTheLongestSessionIsAwaitedForTwoDays() {
+        long millis = 48 * 3_600_000L;
+        String id = new UUID(1, 1).toString();
+        ask(new ConsulRequest.Open(id, new ConsulSession("n1", false, DELAY, millis, "", Bytes.EMPTY), 0, null));
+        acquire("a", id);
+        beginAnew(false, store.reliance(session -> 0, logNanos));
+        pass(millis);
+
+        assertThat(acquire("b", open(false))).isFalse();
+    }
+
+    @Test
     void aDelayOutlastsItsKeyAndASnapshotAndLeavesNothing() {
         String session = open(true);
         acquire("a", session);

@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.consul.Beside;
 import io.murmuration.consensus.consul.ConsulEntry;
+import io.murmuration.consul.internal.call.Answer;
 import io.murmuration.consul.internal.call.Body;
 import io.murmuration.consul.internal.call.Json;
 import io.murmuration.consul.internal.catalog.ConsulKeys;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What one read of a selection has found. Several requests may share it. For the port's thread. */
@@ -30,6 +32,7 @@ final class Found {
     long revision = -1;
 
     private @Nullable Body json;
+    private @Nullable Function<String, Answer> answers;
 
     Found(Selection selection) {
         this.selection = selection;
@@ -59,6 +62,14 @@ final class Found {
                     false);
         }
         return json;
+    }
+
+    /** Returns what the first request has made of the entries. */
+    Function<String, Answer> answers(Function<List<KeyValue>, Function<String, Answer>> make) {
+        if (answers == null) {
+            answers = make.apply(entries);
+        }
+        return answers;
     }
 
     static ObjectNode json(ConsulEntry entry) {

@@ -95,6 +95,14 @@ public final class KvRoutes {
         if (request.has("acquire") || request.has("release")) {
             return admitted(request, sender, selection).thenCompose(allowed -> lock(request, sender, key, flags));
         }
+        if (request.has("cas") && flags == ConsulStep.SEMAPHORE_FLAGS) {
+            // As a step, the list of a semaphore's holders has room in a full store.
+            List<ConsulStep> step =
+                    List.of(new ConsulStep(Verb.CAS, key, List.of(), request.body(), flags, request.number("cas"), ""));
+            return admitted(request, sender, selection)
+                    .thenCompose(allowed -> transactions.run(step, request, sender))
+                    .thenApply(result -> result.failures().isEmpty() ? TRUE : FALSE);
+        }
         List<Compare> guards = guardsOf(request, key);
         return admitted(request, sender, selection)
                 .thenCompose(allowed -> reads.read(selection, Reads.Detail.VALUE_AND_FLAGS))
@@ -149,11 +157,17 @@ public final class KvRoutes {
      * Answers a query that may wait for keys of the toolkit.
      *
      * @param root before the key
+     * @param part which of the answers the request wants
+     * @param answers is called once for all requests that share a read, and is the same for a root
      */
     public CompletionStage<Answer> query(
-            Request request, Bytes root, Bytes key, Function<List<KeyValue>, Answer> answer) {
+            Request request,
+            Bytes root,
+            Bytes key,
+            String part,
+            Function<List<KeyValue>, Function<String, Answer>> answers) {
         return queries.query(new Selection(root, key, key.isEmpty()), request)
-                .thenApply(result -> answer.apply(result.found().entries).at(result.index()));
+                .thenApply(result -> result.found().answers(answers).apply(part).at(result.index()));
     }
 
     /** Flags of deleted keys count no more, and are swept up later. */

@@ -166,8 +166,8 @@ final class Transactions {
 
     /** Runs steps to which the sender has the rights. */
     CompletionStage<ConsulResult> run(List<ConsulStep> steps, Request request, Sender sender) {
-        boolean unlocks = steps.stream().anyMatch(step -> step.verb() == Verb.UNLOCK);
-        return (unlocks ? whileWanted(request) : CompletableFuture.completedStage(0L))
+        boolean hasLocks = steps.stream().anyMatch(step -> step.verb() == Verb.LOCK || step.verb() == Verb.UNLOCK);
+        return (hasLocks ? whileWanted(request) : CompletableFuture.completedStage(0L))
                 .thenCompose(asOf -> thread.take(kv.askConsul(new ConsulRequest.Steps(steps, asOf))))
                 .thenCompose(result -> {
                     if (result.failures().stream().anyMatch(failure -> failure.cause() == Cause.OVERTAKEN)) {
@@ -182,13 +182,14 @@ final class Transactions {
     /**
      * Returns a revision that the store had while the client still waited. A client that gives a
      * release up may get the lock again at another node, and that release must not free it then.
+     * Nor must an acquire that was given up take a lock that the client has released since.
      * After a pause, this node reads the request first and the end of its connection later.
      */
     private CompletionStage<Long> whileWanted(Request request) {
         return kv.find(Op.Range.of(SessionKeys.SESSIONS), ReadMode.LINEARIZABLE)
                 .thenCompose(read -> thread.afterInput().thenApply(now -> {
                     if (request.gone().isDone()) {
-                        throw new Refusal(500, "the lock is not released: the connection or the port has closed");
+                        throw new Refusal(500, "the lock is not changed: the connection or the port has closed");
                     }
                     return read.revision();
                 }));

@@ -30,6 +30,9 @@ record SessionRequest(
     /** The check that passes while a node lives. */
     static final String OF_NODE = "serfHealth";
 
+    /** Consul keeps a session for twice its TTL. Patroni counts on that, and asks for half. */
+    private static final int TTLS = 2;
+
     private static final Duration LEAST_TTL = Duration.ofSeconds(10);
     private static final Duration LONGEST_TTL = Duration.ofHours(24);
     private static final Duration USUAL_DELAY = Duration.ofSeconds(15);
@@ -54,9 +57,14 @@ record SessionRequest(
         Duration delay = fields.isGiven("LockDelay") ? fields.duration("LockDelay") : USUAL_DELAY;
         delay = delay.isNegative() ? Duration.ZERO : delay;
         delay = delay.toNanos() < SECONDS_BELOW ? Duration.ofSeconds(delay.toNanos()) : delay;
-        List<String> plain = fields.texts("Checks");
-        boolean hasDefault = !fields.isNamed("NodeChecks") && !(fields.isNamed("Checks") && plain.isEmpty());
-        List<String> ofNode = hasDefault ? List.of(OF_NODE) : fields.texts("NodeChecks");
+        // As in Consul, either list takes the check of the node away if it is empty.
+        List<String> named = fields.texts("Checks");
+        List<String> plain = named.equals(List.of(OF_NODE)) ? List.of() : named;
+        List<String> ofNode =
+                new ArrayList<>(fields.isNamed("NodeChecks") ? fields.texts("NodeChecks") : List.of(OF_NODE));
+        if (fields.isNamed("Checks") && named.isEmpty()) {
+            ofNode.removeIf(OF_NODE::equalsIgnoreCase);
+        }
         List<String> ofServices = new ArrayList<>();
         fields.array("ServiceChecks").forEach(check -> ofServices.add(new Fields(check).text("ID")));
         Refusal.require(
@@ -100,6 +108,11 @@ record SessionRequest(
         return ttl;
     }
 
+    /** Returns for how long it lasts after a renewal; zero if it has no TTL. */
+    Duration lifetime() {
+        return ttl.multipliedBy(TTLS);
+    }
+
     /** Returns its checks, without the one that the lease of its node stands for. */
     List<String> serviceChecks() {
         return checks.stream().filter(id -> !id.equalsIgnoreCase(OF_NODE)).toList();
@@ -110,7 +123,7 @@ record SessionRequest(
                 itsNode,
                 deletes,
                 delay.plusNanos(999_999).toMillis(),
-                (ttl.isZero() ? WITHOUT_TTL : ttl).toMillis(),
+                (ttl.isZero() ? WITHOUT_TTL : lifetime()).toMillis(),
                 user,
                 Bytes.wrap(Json.write(json.deepCopy().put("Node", itsNode))));
     }

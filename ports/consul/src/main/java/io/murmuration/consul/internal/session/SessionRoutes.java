@@ -22,18 +22,19 @@ import io.murmuration.consul.internal.call.Request;
 import io.murmuration.consul.internal.catalog.Datacenters;
 import io.murmuration.consul.internal.kv.KvRoutes;
 import io.murmuration.consul.internal.rights.Sender;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The requests below {@code /v1/session/}. For the port's thread. */
 public final class SessionRoutes {
-
-    /** Consul keeps a session for twice its TTL. Patroni counts on that, and asks for half. */
-    private static final int TTLS = 2;
 
     private final Kv kv;
     private final Leases leases;
@@ -59,7 +60,7 @@ public final class SessionRoutes {
                 .thenCompose(allowed -> node.admit(wanted))
                 .thenCompose(admitted -> wanted.ttl().isZero()
                         ? CompletableFuture.completedStage(0L)
-                        : thread.take(leases.grant(wanted.ttl().multipliedBy(TTLS))))
+                        : thread.take(leases.grant(wanted.lifetime())))
                 .thenCompose(lease -> open(id, wanted, lease, sender).whenComplete((done, failure) -> {
                     if (failure != null) {
                         // Nobody learns the id, so nobody else could end it.
@@ -113,7 +114,7 @@ public final class SessionRoutes {
             return (entry.session() == 0 ? PortThread.done() : thread.take(leases.keepAlive(entry.session())))
                     .exceptionallyCompose(
                             failure -> CompletableFuture.failedStage(NodeSessions.isGone(failure) ? missing : failure))
-                    .thenApply(renewed -> json(List.of(entry), "").at(entry.modRevision()));
+                    .thenApply(renewed -> json(List.of(entry)).at(entry.modRevision()));
         });
     }
 
@@ -128,20 +129,26 @@ public final class SessionRoutes {
 
     private CompletionStage<Answer> query(Request request, Sender sender, String id, String ofNode) {
         return admitted(request, sender)
-                .thenCompose(
-                        allowed -> keys.query(request, SessionKeys.SESSIONS, Bytes.of(id), all -> json(all, ofNode)))
+                .thenCompose(allowed ->
+                        keys.query(request, SessionKeys.SESSIONS, Bytes.of(id), ofNode, SessionRoutes::byNode))
                 // The role may have been taken away while the query waited.
                 .thenCompose(answer -> sender.hasRole().thenApply(allowed -> answer));
     }
 
-    private static Answer json(List<KeyValue> sessions, String ofNode) {
-        return Answer.json(Body.array(
-                sessions.stream()
-                        .filter(entry -> ofNode.isEmpty()
-                                || ConsulSession.of(entry).node().equalsIgnoreCase(ofNode))
-                        .map(SessionRoutes::json)
-                        .toList(),
-                false));
+    /** Returns the list of each node, and for an empty name that of all. Each is written once. */
+    private static Function<String, Answer> byNode(List<KeyValue> sessions) {
+        Map<String, List<KeyValue>> lists = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (KeyValue entry : sessions) {
+            lists.computeIfAbsent(ConsulSession.of(entry).node(), first -> new ArrayList<>())
+                    .add(entry);
+        }
+        lists.put("", sessions);
+        Map<String, Answer> written = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        return node -> written.computeIfAbsent(node, first -> json(lists.getOrDefault(node, List.of())));
+    }
+
+    private static Answer json(List<KeyValue> sessions) {
+        return Answer.json(Body.array(sessions.stream().map(SessionRoutes::json).toList(), false));
     }
 
     private static byte[] json(KeyValue entry) {

@@ -142,6 +142,50 @@ class ExhaustionTest {
         assertThat(two.get("health/checks/web").json().at("/0/Output").asText()).startsWith("yyy");
     }
 
+    private String session(String body) {
+        return one.call("PUT", "session/create", body).json().get("ID").asText();
+    }
+
+    /** Takes and releases new keys until the store refuses that. */
+    private void leaveKeys(String session) {
+        int key = 0;
+        for (String value : List.of("x".repeat(1_000), "")) {
+            String path = "kv/" + session + "/%d?%s=" + session;
+            while (one.call("PUT", path.formatted(++key, "acquire"), value).status() == 200
+                    && one.call("PUT", path.formatted(key, "release"), value).status() == 200) {
+                assertThat(key).as("keys that stay").isLessThan(200);
+            }
+        }
+    }
+
+    @Test
+    void releasedKeysInAFullStoreLeaveRoomForLocksAndSemaphores() {
+        String keeps = session("");
+        one.put("kv/known?acquire=" + keeps, "a");
+        one.put("kv/known?release=" + keeps, "a");
+        int key = 0;
+        for (int size : List.of(200_000, 10_000, 500, 1)) {
+            while (one.call("PUT", "kv/f/" + key, "x".repeat(size)).status() == 200) {
+                key++;
+            }
+        }
+        leaveKeys(keeps);
+        leaveKeys(session("{'Behavior':'delete'}"));
+
+        String next = session("{'TTL':'15s'}");
+        String deletes = session("{'TTL':'15s','Behavior':'delete'}");
+        assertThat(List.of(
+                        "known?acquire=" + next,
+                        "known?release=" + next,
+                        "leader?acquire=" + deletes,
+                        "job/.lock?flags=3304740253564472344&acquire=" + next,
+                        "job/.lock?flags=3304740253564472344&release=" + next,
+                        "two/.lock?flags=16210313421097356768&cas=0"))
+                .allSatisfy(path -> assertThat(one.put("kv/" + path, "b")).isEqualTo("true"));
+        assertThat(one.put("kv/two/.lock?flags=16210313421097356768&cas=0", "c"))
+                .isEqualTo("false");
+    }
+
     @Test
     void aFullStoreKeepsAFailedCheckAndIsEmptiedThroughThePort() {
         one.register("{'Name':'web','Check':{'TTL':'1h','Status':'passing'}}");

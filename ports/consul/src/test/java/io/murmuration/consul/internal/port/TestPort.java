@@ -71,6 +71,12 @@ final class TestPort {
     /** Where requests come from. */
     volatile String client = "127.0.0.1";
 
+    /** Whether clients have left when their requests are read. */
+    volatile boolean isGone;
+
+    /** The tasks that wait while the port's thread is busy; null if it is not. */
+    private volatile List<Runnable> heldBack;
+
     private final Cluster cluster;
     private final PortThread thread;
     private final Server server;
@@ -78,7 +84,16 @@ final class TestPort {
     TestPort(Cluster cluster, Node node) {
         this.cluster = cluster;
         ActorSystem<?> system = node.system();
-        thread = new PortThread(system.executionContext(), Timing.of(system));
+        thread = new PortThread(
+                task -> {
+                    List<Runnable> waiting = heldBack;
+                    if (waiting == null) {
+                        system.executionContext().execute(task);
+                    } else {
+                        waiting.add(task);
+                    }
+                },
+                Timing.of(system));
         PortSettings settings = PortSettings.from(system.settings().config());
         Prober.Connector connector = (probe, addresses, outcome) -> {
             probed.add(addresses.get(0).getHostAddress() + ":" + probe.port());
@@ -120,7 +135,7 @@ final class TestPort {
                 Bytes.of(body.replace('\'', '"')),
                 Network.parse(client).address(),
                 null,
-                new CompletableFuture<>());
+                isGone ? CompletableFuture.completedFuture(null) : new CompletableFuture<>());
         return PortThread.done()
                 .thenComposeAsync(now -> server.answer(request), thread)
                 .thenApply(answer -> {
@@ -129,6 +144,15 @@ final class TestPort {
                     return new Reply(answer.status(), answer.headers(), bytes.toString(StandardCharsets.UTF_8));
                 })
                 .toCompletableFuture();
+    }
+
+    /** The port's thread runs no task meanwhile. */
+    void whileBusy(Runnable meanwhile) {
+        List<Runnable> waiting = new CopyOnWriteArrayList<>();
+        heldBack = waiting;
+        meanwhile.run();
+        heldBack = null;
+        waiting.forEach(thread::execute);
     }
 
     Reply call(String method, String path, String body) {
