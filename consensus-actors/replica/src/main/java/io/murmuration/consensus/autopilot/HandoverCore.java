@@ -89,6 +89,11 @@ public final class HandoverCore {
 
         /** Stops the replica of the store, which was removed for good. */
         void releaseStore();
+
+        /** Returns whether a group is being started, which needs the store. */
+        default boolean changesGroups() {
+            return false;
+        }
     }
 
     /**
@@ -300,7 +305,8 @@ public final class HandoverCore {
 
         private void alone(long now) {
             // One of two voters may not have applied all that its group has acknowledged.
-            boolean isEarly = now - untilNanos < 0 && replicas.others().stream().anyMatch(this::mayTakeOver);
+            boolean isEarly = now - untilNanos < 0
+                    && (replicas.changesGroups() || replicas.others().stream().anyMatch(this::mayTakeOver));
             if (!isStore) {
                 node.lastOf(replica.group());
                 leftGroup();

@@ -194,16 +194,4 @@ public final class GroupReplay {
         GroupSnapshot.Header header = new GroupSnapshot.Header(state.logNanos(), level, new StateHashes(), ordered);
         return GroupSnapshot.of(header, state.sessions().freeze(), machine);
     }
-
-    /**
-     * Returns a copy of a snapshot for a group with a single replica. The sessions and the state
-     * machine are not read.
-     */
-    public static Chunks readdressed(ReplicaAddress only, Chunks content) {
-        GroupSnapshot.Reader reader = new GroupSnapshot.Reader(content);
-        GroupSnapshot.Header before = reader.header();
-        GroupSnapshot.Header header =
-                new GroupSnapshot.Header(before.logNanos(), before.level(), new StateHashes(), List.of(only));
-        return GroupSnapshot.of(header, reader.section(), reader.section());
-    }
 }

@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplay;
 import io.murmuration.consensus.log.Disk;
 import io.murmuration.consensus.log.InitialSnapshot;
@@ -12,6 +13,8 @@ import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.Entry;
+import io.murmuration.consensus.raft.Ready.StorageAppend;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.RevisionContinuation;
 import io.murmuration.consensus.store.Store;
@@ -76,12 +79,27 @@ public final class NewCluster {
     }
 
     /**
-     * Creates the log of an application's group, which begins with {@code snapshot}, and leaves it
-     * open.
+     * Creates the log of an application's group, which begins with a {@link GroupImage}, and
+     * leaves it open.
      */
     public SegmentedLog takeGroup(String group, ReplicaAddress self, SnapshotMeta snapshot, Chunks content) {
         SnapshotMeta start = new SnapshotMeta(snapshot.index(), snapshot.term(), Configuration.of(self.replica()));
-        return take(group, self.replica(), new InitialSnapshot(start, GroupReplay.readdressed(self, content)));
+        GroupImage image = new GroupImage(content);
+        SegmentedLog log = take(group, self.replica(), new InitialSnapshot(start, image.snapshot(self)));
+        try {
+            // A founding that is repeated finds some of the entries there.
+            List<Entry> entries = image.entries(start.index(), start.term()).stream()
+                    .filter(entry -> entry.index() > log.lastIndex())
+                    .toList();
+            if (!entries.isEmpty()) {
+                log.append(new StorageAppend(null, entries, null, List.of(), true));
+                log.sync();
+            }
+            return log;
+        } catch (RuntimeException e) {
+            log.close();
+            throw e;
+        }
     }
 
     private SegmentedLog take(String group, long replica, InitialSnapshot snapshot) {

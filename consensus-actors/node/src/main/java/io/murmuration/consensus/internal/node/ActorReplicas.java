@@ -51,7 +51,7 @@ record ActorReplicas(
         } catch (DamagedLogException damaged) {
             return String.valueOf(damaged.getMessage());
         }
-        node.pendingGroups.forEach(hosts::host);
+        node.pendingGroups.forEach(hosts.groups::run);
         node.pendingGroups.clear();
         return "";
     }
@@ -90,6 +90,11 @@ record ActorReplicas(
     @Override
     public void releaseStore() {
         hosts.release();
+    }
+
+    @Override
+    public boolean changesGroups() {
+        return hosts.groups.isBusy();
     }
 
     @Override
@@ -185,7 +190,7 @@ record ActorReplicas(
 
     @Override
     public void abandon(Runnable then) {
-        node.pendingGroups.addAll(hosts.wantedGroups());
+        node.pendingGroups.addAll(hosts.groups.wanted());
         hosts.abandon(() -> {
             gone.run();
             then.run();

@@ -154,6 +154,11 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             String file = parts.folder().save(backup);
             warnIfSlow(Duration.ofNanos(parts.timing().nowNanos() - beganNanos));
             LOG.info("backup written: file={} revision={}", file, backup.revision());
+            if (!backup.head().missing().isEmpty()) {
+                LOG.warn(
+                        "the backup lacks groups: groups={} advice=\"call run on every node that may lead the store\"",
+                        backup.head().missing());
+            }
             dueNanos = parts.timing().nowNanos() + parts.every().toNanos();
             parts.events().accept(new ReplicaHostCommand.SavedBackup(new CoordinationEvent.BackedUp(file, "")));
         } catch (IOException e) {

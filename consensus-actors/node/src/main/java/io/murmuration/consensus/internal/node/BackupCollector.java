@@ -3,23 +3,36 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
+import io.murmuration.consensus.internal.node.GroupLogs.State;
+import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.store.StoreCodec;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Collects the state of a node's groups for a {@link Backup}. */
 public final class BackupCollector {
 
+    private static final Logger LOG = LoggerFactory.getLogger(BackupCollector.class);
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration PATIENCE = Duration.ofSeconds(7);
@@ -70,44 +83,70 @@ public final class BackupCollector {
         });
     }
 
-    /** Requests the state of each replica. Called on the node's own thread. */
-    static void begin(ReplicaHostCommand.Freeze freeze, Place place, Collection<HostedReplica> hostedReplica) {
-        List<HostedReplica> replicas = new ArrayList<>(hostedReplica);
-        replicas.removeIf(each -> each.name.equals(Coordination.STORE));
-        CompletableFuture<FrozenGroup> store = new CompletableFuture<>();
-        hostedReplica.stream()
-                .filter(each -> each.name.equals(Coordination.STORE))
-                .findFirst()
-                .ifPresentOrElse(
-                        each -> each.actor.tell(new RaftActor.Freeze(store, freeze.last())),
-                        () -> store.completeExceptionally(nothing()));
-        List<String> missing = new ArrayList<>();
-        CompletableFuture<List<FrozenGroup>> all = store.thenApply(first -> new ArrayList<>(List.of(first)));
-        for (HostedReplica each : replicas) {
-            CompletableFuture<FrozenGroup> group = new CompletableFuture<>();
-            each.actor.tell(new RaftActor.Freeze(group, freeze.last() && each.isOnlyVoter()));
-            all = all.thenCombine(
-                    group.exceptionally(notNow -> new FrozenGroup(each.name, 0, 0, 0, () -> null)), (groups, next) -> {
-                        if (next.index() == 0) {
-                            missing.add(next.group());
-                        } else {
-                            groups.add(next);
-                        }
-                        return groups;
-                    });
+    /**
+     * Requests the state of each group. Called on the node's own thread.
+     *
+     * @param state of the store's replica
+     */
+    static void begin(ReplicaHostCommand.Freeze freeze, Place place, ReplicaHost host, Supplier<Store> state) {
+        CompletionStage<Boolean> ready = freeze.last() ? host.groups.end() : CompletableFuture.completedStage(true);
+        ready.thenCompose(now -> {
+                    HostedReplica replica = host.hosted(Coordination.STORE);
+                    if (replica == null) {
+                        throw nothing();
+                    }
+                    CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
+                    // The actor of the replica runs this, so it reads the state that is frozen.
+                    CompletionStage<Known> store = frozen.thenApply(first -> Known.in(first, state.get()));
+                    replica.actor.tell(new RaftActor.Freeze(frozen, freeze.last()));
+                    return store.thenCombine(
+                            host.groups.states(freeze.last()), (known, states) -> backup(freeze, place, known, states));
+                })
+                .whenComplete((backup, failure) -> {
+                    if (failure == null) {
+                        freeze.backup().complete(backup);
+                    } else {
+                        freeze.backup().completeExceptionally(GroupClient.causeOf(failure));
+                    }
+                });
+    }
+
+    /** The store, with the groups of applications that it names. */
+    private record Known(FrozenGroup store, List<String> founded) {
+
+        static Known in(FrozenGroup frozen, Store store) {
+            Bytes founders = GroupBootstrap.founders();
+            ByteBuffer query = ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(KeyRange.prefix(founders))));
+            return new Known(
+                    frozen,
+                    StoreCodec.decodeRange(store.query(query)).entries().stream()
+                            .map(entry -> entry.key().toArray())
+                            .map(key -> new String(
+                                    key, founders.size(), key.length - founders.size(), StandardCharsets.UTF_8))
+                            .toList());
         }
-        CompletionStage<List<FrozenGroup>> frozen = all;
-        frozen.whenComplete((groups, failure) -> {
-            if (failure == null) {
-                Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
-                freeze.backup()
-                        .complete(new Backup(
-                                new Backup.Head(place.clusterId(), place.node(), now, freeze.current(), missing),
-                                groups));
-            } else {
-                freeze.backup().completeExceptionally(failure);
+    }
+
+    private static Backup backup(ReplicaHostCommand.Freeze freeze, Place place, Known known, List<State> states) {
+        List<FrozenGroup> groups = new ArrayList<>(List.of(known.store()));
+        Set<String> missing = new TreeSet<>(known.founded());
+        boolean current = freeze.current();
+        for (State each : states) {
+            FrozenGroup frozen = each.frozen();
+            if (frozen != null) {
+                groups.add(frozen);
+                missing.remove(each.group());
+                current &= each.isCurrent();
             }
-        });
+        }
+        if (freeze.last() && !missing.isEmpty()) {
+            LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
+        }
+        if (freeze.last() && !current) {
+            LOG.warn("the final backup may lack the last writes of a group that this node has not run");
+        }
+        Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
+        return new Backup(new Backup.Head(place.clusterId(), place.node(), now, current, List.copyOf(missing)), groups);
     }
 
     private static Throwable refusal(Throwable failure) {

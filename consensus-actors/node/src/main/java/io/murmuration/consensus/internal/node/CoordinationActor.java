@@ -523,7 +523,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private Behavior<Command> onHost(Host host) {
         ReplicaHost hosts = hosts();
         if (hosts != null && news.joined() != null && hosts.replicaId() != 0) {
-            hosts.host(host.replicated());
+            hosts.groups.run(host.replicated());
         } else if (settings.role() == CoordinationSettings.Role.VOTER) {
             pendingGroups.add(host.replicated());
         }

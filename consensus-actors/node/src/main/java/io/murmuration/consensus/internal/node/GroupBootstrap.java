@@ -29,6 +29,11 @@ record GroupBootstrap(long founder, boolean begun) {
                 .thenCompose(founder -> isBegun(store, group).thenApply(begun -> new GroupBootstrap(founder, begun)));
     }
 
+    /** Returns how the keys begin that name the founders. The name of the group follows. */
+    static Bytes founders() {
+        return StoreCodec.claimKey(Bytes.of(FOUNDER));
+    }
+
     /** Records that the founder's log was created. */
     static CompletionStage<Long> begun(GroupClient store, String group, long self) {
         return claim(store, BEGUN + group, self);

@@ -1,6 +1,8 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.InitialSnapshot;
@@ -9,13 +11,34 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
+import io.murmuration.consensus.raft.ConfigChange;
+import io.murmuration.consensus.raft.ConfigChangeException;
+import io.murmuration.consensus.raft.ConfigChanger;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.Entry;
+import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import java.security.SecureRandom;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Opens and creates the logs of one node's groups. */
 public record GroupLogs(NodeDirectory directory, LogSettings settings) {
+
+    private static final int PART_BYTES = 4 << 20;
+
+    /**
+     * What a node has of an application's group.
+     *
+     * @param frozen null if it has no state
+     * @param isCurrent false for a log that takes no part, while other voters may have gone on
+     */
+    record State(String group, @Nullable FrozenGroup frozen, boolean isCurrent) {
+
+        static State none(String group) {
+            return new State(group, null, true);
+        }
+    }
 
     /** Creates the log of a founder. It begins with a snapshot that all founders share. */
     SegmentedLog found(String group, ReplicaIdentity identity, long[] founders, List<ReplicaAddress> addresses) {
@@ -81,6 +104,50 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
     SegmentedLog makeAnother(String group, long cluster) {
         SecureRandom random = new SecureRandom();
         return make(group, new ReplicaIdentity(cluster, random.nextLong(1, Long.MAX_VALUE)));
+    }
+
+    /** Reads the closed log of an application's group. Every entry counts as committed. */
+    State read(String group) {
+        if (!exists(group)) {
+            return State.none(group);
+        }
+        ReplicaIdentity identity = SegmentedLog.identity(directory.logDisk(group));
+        try (SegmentedLog log = open(group, identity)) {
+            SnapshotMeta snapshot = log.snapshot();
+            if (snapshot == null) {
+                return State.none(group);
+            }
+            GroupImage image = new GroupImage(log.snapshots().open(snapshot).chunks());
+            Configuration voters = snapshot.configuration();
+            boolean isAlone = isOnlyVoter(voters, identity.replicaId());
+            for (long next = snapshot.index() + 1; next <= log.lastIndex(); ) {
+                for (Entry entry : log.entries(next, log.lastIndex() + 1, PART_BYTES)) {
+                    image.add(entry);
+                    voters = after(voters, entry);
+                    // Until their removal is committed, other voters may go on.
+                    isAlone = isOnlyVoter(voters, identity.replicaId())
+                            && (isAlone || next <= log.hardState().commit());
+                    next++;
+                }
+            }
+            long term = log.term(log.lastIndex());
+            FrozenGroup frozen = new FrozenGroup(group, snapshot.index(), term, image.version(), image.content());
+            return new State(group, frozen, isAlone);
+        }
+    }
+
+    private static boolean isOnlyVoter(Configuration of, long replica) {
+        return !of.isJoint() && of.voters().size() == 1 && of.isVoter(replica);
+    }
+
+    private static Configuration after(Configuration before, Entry entry) {
+        try {
+            return entry.type() == EntryType.CONFIGURATION
+                    ? ConfigChanger.apply(before, ConfigChange.decode(entry.payload()))
+                    : before;
+        } catch (ConfigChangeException skipped) {
+            return before;
+        }
     }
 
     /** Returns whether the log exists. A crash can leave its folder without a log. */

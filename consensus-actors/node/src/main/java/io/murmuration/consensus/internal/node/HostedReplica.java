@@ -48,6 +48,8 @@ final class HostedReplica {
     List<ReplicaAddress> addresses = List.of();
     GroupEvent.@Nullable LeaderChanged leader;
 
+    private boolean unheard;
+
     HostedReplica(String name, @Nullable Replicated<?, ?> replicated, long replica, ActorRef<RaftActor.Command> actor) {
         this.name = name;
         this.replicated = replicated;
@@ -69,11 +71,17 @@ final class HostedReplica {
         active |= event instanceof GroupEvent.Active;
         if (event instanceof GroupEvent.QuorumLost) {
             admission.unheard();
+            unheard = true;
         } else if (event instanceof GroupEvent.QuorumRegained) {
             admission.heard();
+            unheard = false;
         } else if (event instanceof GroupEvent.DiskFull || event instanceof GroupEvent.DiskFreed) {
             diskFull = event instanceof GroupEvent.DiskFull;
         }
+    }
+
+    boolean hearsLeader() {
+        return !unheard && leader != null && leader.leader() != 0;
     }
 
     boolean isOnlyVoter() {

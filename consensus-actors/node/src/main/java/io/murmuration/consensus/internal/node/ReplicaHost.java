@@ -11,7 +11,6 @@ import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
-import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.bootstrap.Acceptance;
@@ -34,7 +33,6 @@ import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.ActorStopped;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.AdmissionAnswered;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.AutopilotPublished;
-import io.murmuration.consensus.internal.node.ReplicaHostCommand.BootstrapDecided;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.HandOverTimedOut;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.ReplicaPublished;
 import io.murmuration.consensus.internal.node.ReplicaHostCommand.ReplicaStopped;
@@ -68,11 +66,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,9 +83,6 @@ final class ReplicaHost {
 
     private static final String NO_REPLICA = "this node has no replica: ";
 
-    /** Delay between attempts to find out which replica bootstraps a group. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
-
     private final ActorContext<CoordinationActor.Command> context;
     private final CoordinationSettings settings;
     private final ActorRef<ClientActor.Command> client;
@@ -102,13 +95,11 @@ final class ReplicaHost {
     private final @Nullable BackupPlace inArbiter;
     private final Consumer<CoordinationEvent> publish;
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
-    /** The groups of applications that are to run here, started or not. */
-    private final Map<String, Replicated<?, ?>> wantedGroups = new TreeMap<>();
-    /** The groups whose logs another thread opens. */
-    private final Set<String> opening = new TreeSet<>();
+    final ApplicationGroups groups;
 
-    /** Groups that could not be started yet, each with the reasons that were logged. */
-    private final Set<String> loggedReasons = new TreeSet<>();
+    /** Only the actor of the store's replica may read it. */
+    private final AtomicReference<Store> state = new AtomicReference<>();
+
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
     private volatile Map<Long, String> located = Map.of();
 
@@ -166,6 +157,7 @@ final class ReplicaHost {
         decommissionRequests = new DecommissionRequests(context.getSelf(), transport);
         LogSettings log = settings.log();
         logs = new GroupLogs(directory, directory.isInHeap() ? log.inHeap() : log);
+        groups = new ApplicationGroups(this, context, logs, publish);
     }
 
     /**
@@ -211,6 +203,7 @@ final class ReplicaHost {
             GroupReplica.Parts parts = new GroupReplica.Parts(store, sessions, watches);
             GroupReplica group = new GroupReplica(groupSettings(Coordination.STORE, replica), parts, wal, effects);
             tree.hosts(store, group);
+            state.set(store);
             return group;
         });
         startBackups(Objects.requireNonNull(hosted(Coordination.STORE)).actor);
@@ -253,35 +246,7 @@ final class ReplicaHost {
         backups = context.spawnAnonymous(BackupActor.create(parts), OwnDispatcher.mailboxOn(Aside.WORK));
     }
 
-    /** Starts a replica of an application's group. */
-    <C, R> void host(Replicated<C, R> replicated) {
-        String name = replicated.name();
-        wantedGroups.put(name, replicated);
-        if (replicas.containsKey(GroupId.of(name))) {
-            return;
-        }
-        ActorRef<CoordinationActor.Command> self = node();
-        GroupBootstrap.decide(storeCalls(), name, replicaId)
-                .whenComplete((founding, failure) ->
-                        // This is the client's thread: the actor has to continue.
-                        self.tell(new BootstrapDecided<>(replicated, founding, failure)));
-    }
-
-    /** Opens or creates the log of an application's group; on any thread. */
-    private Opened open(
-            Replicated<?, ?> replicated, GroupBootstrap founding, ActorRef<CoordinationActor.Command> self) {
-        String name = replicated.name();
-        try {
-            boolean begins = !logs.exists(name);
-            return new Opened(name, replicated, logs.host(name, clusterId, self(replicaId), founding), begins);
-        } catch (DamagedLogException damaged) {
-            String why = setAside(name, String.valueOf(damaged.getMessage()));
-            self.tell(new ReplicaHostCommand.Continue(() -> publish.accept(new CoordinationEvent.Waiting(why))));
-            return new Opened(name, replicated, logs.makeAnother(name, clusterId), true);
-        }
-    }
-
-    private <C, R> void launch(Replicated<C, R> replicated, Opened opened) {
+    <C, R> void launch(Replicated<C, R> replicated, Opened opened) {
         long replica = opened.log().recovery().identity().replicaId();
         launch(opened, (wal, effects) -> {
             SessionTable sessions = new SessionTable();
@@ -295,19 +260,13 @@ final class ReplicaHost {
         });
     }
 
-    private String setAside(String group, String reason) {
-        String why = logs.setAside(group, reason);
-        LOG.error("log set aside: group={} reason={}", group, why);
-        return why;
-    }
-
     /**
      * A log that was opened for a replica.
      *
      * @param replicated null for the store
      * @param made whether the log is new
      */
-    private record Opened(String group, @Nullable Replicated<?, ?> replicated, SegmentedLog log, boolean made) {}
+    record Opened(String group, @Nullable Replicated<?, ?> replicated, SegmentedLog log, boolean made) {}
 
     private void launch(Opened opened, RaftActor.ReplicaFactory factory) {
         String name = opened.group();
@@ -349,7 +308,7 @@ final class ReplicaHost {
                 settings.heap().ofReplica(isStore, directory.isInHeap()));
     }
 
-    private ReplicaAddress self(long replica) {
+    ReplicaAddress self(long replica) {
         return new ReplicaAddress(replica, node, transport.endpoint());
     }
 
@@ -368,8 +327,6 @@ final class ReplicaHost {
     void on(ReplicaHostCommand command) {
         if (command instanceof ReplicaPublished published) {
             onReplicaPublished(published);
-        } else if (command instanceof BootstrapDecided<?, ?> decided) {
-            onBootstrapDecided(decided);
         } else if (command instanceof AdmissionAnswered answered) {
             onAdmissionAnswered(answered);
         } else if (command instanceof AutopilotPublished autopilotEvent) {
@@ -404,7 +361,7 @@ final class ReplicaHost {
                             .map(group -> decommission(group, request))
                             .toList());
         } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
-            BackupCollector.begin(freeze, new BackupCollector.Place(clusterId, node), replicas.values());
+            BackupCollector.begin(freeze, new BackupCollector.Place(clusterId, node), this, state::get);
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
             observe(observe.figures());
         } else if (command instanceof ReplicaHostCommand.DecommissionFailed) {
@@ -492,59 +449,6 @@ final class ReplicaHost {
         }
     }
 
-    private <C, R> void onBootstrapDecided(BootstrapDecided<C, R> decided) {
-        GroupBootstrap founding = decided.founding();
-        if (founding != null) {
-            tryLaunch(decided.replicated(), founding);
-        } else if (whenStopped == null) {
-            retryLater(decided.replicated(), decided.failure());
-        }
-    }
-
-    private void retryLater(Replicated<?, ?> replicated, @Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        Object kind = cause instanceof CoordinationException refused ? refused.reason() : String.valueOf(cause);
-        if (loggedReasons.add(replicated.name() + " " + kind)) {
-            LOG.warn("group not started yet, will retry: group={} reason={}", replicated.name(), String.valueOf(cause));
-        }
-        context.scheduleOnce(PAUSE, node(), new CoordinationActor.Host(replicated));
-    }
-
-    /** Opening a log takes many syncs, for which the other replicas of this thread cannot wait. */
-    private <C, R> void tryLaunch(Replicated<C, R> replicated, GroupBootstrap founding) {
-        String name = replicated.name();
-        if (replicas.containsKey(GroupId.of(name)) || !isRunning() || released || !opening.add(name)) {
-            return;
-        }
-        ActorRef<CoordinationActor.Command> self = node();
-        Executor aside = context.getSystem().dispatchers().lookup(Aside.WORK);
-        CompletionStage<Opened> log =
-                CompletableFuture.supplyAsync(() -> directory.whileOpen(() -> open(replicated, founding, self)), aside);
-        log.whenComplete((opened, failure) -> self.tell(new ReplicaHostCommand.Continue(() -> {
-            opening.remove(name);
-            if (opened != null) {
-                onOpened(replicated, founding, opened);
-            } else {
-                publish.accept(new CoordinationEvent.Stopped("group '" + name + "' cannot run on this node: "
-                        + Objects.requireNonNullElse(failure.getCause(), failure)
-                                .getMessage()));
-            }
-            endIfEmpty();
-        })));
-    }
-
-    private <C, R> void onOpened(Replicated<C, R> replicated, GroupBootstrap founding, Opened opened) {
-        if (!isRunning() || released) {
-            opened.log().close();
-            return;
-        }
-        launch(replicated, opened);
-        if (founding.founder() == replicaId && !founding.begun()) {
-            GroupBootstrap.begun(storeCalls(), opened.group(), replicaId)
-                    .whenComplete((done, failure) -> LOG.debug("group bootstrapped: group={}", opened.group()));
-        }
-    }
-
     private void onReplicaPublished(ReplicaPublished published) {
         HostedReplica each = replicas.get(GroupId.of(published.group()));
         if (each == null) {
@@ -629,7 +533,7 @@ final class ReplicaHost {
             context.stop(gone.autopilot);
         }
         if (gone != null && gone.replicated != null && !gone.outdated.isEmpty() && whenStopped == null) {
-            publish.accept(new CoordinationEvent.Waiting(setAside(gone.name, gone.outdated)));
+            publish.accept(new CoordinationEvent.Waiting(groups.setAside(gone.name, gone.outdated)));
             node().tell(new CoordinationActor.Host(gone.replicated));
         }
         endIfEmpty();
@@ -638,6 +542,15 @@ final class ReplicaHost {
     /** Returns the node's replica id, 0 before {@link #begin}. */
     long replicaId() {
         return replicaId;
+    }
+
+    long clusterId() {
+        return clusterId;
+    }
+
+    /** Returns whether the node stays in its cluster, with a replica of the store. */
+    boolean takesGroups() {
+        return !released && !closing;
     }
 
     /**
@@ -780,11 +693,6 @@ final class ReplicaHost {
     String outdated() {
         HostedReplica store = replicas.get(GroupId.of(Coordination.STORE));
         return store == null || whenStopped != null ? "" : store.outdated;
-    }
-
-    /** Returns the groups of applications that are to run here, started or not. */
-    List<Replicated<?, ?>> wantedGroups() {
-        return List.copyOf(wantedGroups.values());
     }
 
     /** Stops all replicas immediately, then calls {@code then}. */
@@ -978,9 +886,9 @@ final class ReplicaHost {
         }
     }
 
-    private void endIfEmpty() {
+    void endIfEmpty() {
         Runnable then = whenStopped;
-        if (then != null && replicas.isEmpty() && opening.isEmpty()) {
+        if (then != null && replicas.isEmpty() && !groups.hasOpenLogs()) {
             whenStopped = null;
             then.run();
         }

@@ -3,7 +3,6 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.CoordinationEvent;
 import io.murmuration.consensus.CoordinationStats;
-import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.transport.ClientPlaces;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Messages that the node's actor passes to its {@link ReplicaHost}. */
 public sealed interface ReplicaHostCommand extends CoordinationActor.Command
         permits ReplicaHostCommand.ReplicaPublished,
-                ReplicaHostCommand.BootstrapDecided,
                 ReplicaHostCommand.AdmissionAnswered,
                 ReplicaHostCommand.AutopilotPublished,
                 ReplicaHostCommand.ReplicaStopped,
@@ -32,17 +30,6 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
 
     /** A replica has published an event. */
     record ReplicaPublished(String group, GroupEvent event) implements ReplicaHostCommand {}
-
-    /**
-     * How an application's group is bootstrapped.
-     *
-     * @param founding null if that is unknown
-     * @param failure why it is unknown, else null
-     */
-    record BootstrapDecided<C, R>(
-            Replicated<C, R> replicated,
-            @Nullable GroupBootstrap founding,
-            @Nullable Throwable failure) implements ReplicaHostCommand {}
 
     /**
      * A group has answered this node's request to join; {@code failure} is null if it was accepted.

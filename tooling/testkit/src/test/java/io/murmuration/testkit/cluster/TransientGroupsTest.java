@@ -1,0 +1,165 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Replicated;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The group of an application is in the backups of instances that do not run it. */
+@Tag("cluster")
+@Tag("slow")
+class TransientGroupsTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(5);
+
+    @TempDir
+    private Path folder;
+
+    private Platform platform() {
+        return new Platform("transient = on\nexpect = 1\nbackup.every = 3 s\narbiter.url = \"" + folder + "\"");
+    }
+
+    private static Instance startAndWrite(Platform platform) {
+        Instance first = platform.start(1).get(0);
+        write(platform, first, "kept");
+        return first;
+    }
+
+    private static void write(Platform platform, Instance at, String text) {
+        platform.await(at.coordination.run(Memo.REPLICATED).apply(text));
+    }
+
+    private static String read(Platform platform, Instance at) {
+        return platform.await(at.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE));
+    }
+
+    private static Instance afterStopOfAll(Platform platform) {
+        platform.stop(platform.running);
+        return platform.start(1).get(0);
+    }
+
+    @Test
+    void theLastInstanceKeepsAGroupThatItHasNotRun() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            afterStopOfAll(platform);
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void theLastInstanceKeepsTheEntriesThatACrashHasLeft() {
+        try (Platform platform = platform()) {
+            Instance crashed = startAndWrite(platform);
+            platform.crash(platform.running);
+            platform.await(platform.restart(crashed).joined);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aScheduledBackupHasAGroupThatTheLeaderHasNotRun() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            afterStopOfAll(platform);
+            platform.pass(A_WHILE.multipliedBy(2));
+            platform.crash(platform.running);
+
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aBackupNamesAGroupThatRunsOnlyElsewhere() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            Instance other = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+
+            Backup backup = platform.await(other.coordination.backup());
+
+            assertThat(backup.head().missing()).containsExactly("memo");
+        }
+    }
+
+    @Test
+    void anInstanceThatStopsWhileItCreatesAGroupLeavesOneThatWorks() {
+        try (Platform platform = platform()) {
+            platform.start(1).get(0).coordination.run(Memo.REPLICATED);
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEmpty();
+        }
+    }
+
+    @Test
+    void aVersionThatCannotRestoreTheGroupDoesNotLoseIt() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            Replicated<String, String> broken = Replicated.of("memo", Forgetful::new, Memo.REPLICATED.codec());
+            afterStopOfAll(platform).coordination.run(broken);
+            platform.pass(A_WHILE);
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void anInstanceSaysWhyAGroupWhoseOnlyReplicaIsGoneDoesNotAnswer() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.consensus.internal.node.ReplicaHost");
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.list = new CopyOnWriteArrayList<>();
+        lines.start();
+        logger.addAppender(lines);
+        try (Platform platform = platform()) {
+            Instance crashed = startAndWrite(platform);
+            Instance other = platform.start(2).get(0);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            platform.crash(List.of(crashed));
+
+            other.coordination.run(Memo.REPLICATED);
+
+            platform.await("it says why", () -> lines.list.toString().contains("has no leader: group=memo"));
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
+
+    private static final class Forgetful implements Replicated.Machine<String, String> {
+
+        @Override
+        public String apply(String command) {
+            return command;
+        }
+
+        @Override
+        public String answer(String question) {
+            return question;
+        }
+
+        @Override
+        public byte[] snapshot() {
+            return new byte[0];
+        }
+
+        @Override
+        public void restore(byte[] snapshot) {
+            throw new IllegalArgumentException("unknown format");
+        }
+    }
+}
