@@ -155,6 +155,12 @@ final class BootstrapView {
         return "";
     }
 
+    /** Returns whether a node with a lower name is the only one of its own initial members. */
+    boolean hasEarlierFounder() {
+        return others.headMap(settings.name()).values().stream()
+                .anyMatch(other -> other.kind() == NodeAdvertisement.Kind.NAMED && other.expects() == 1);
+    }
+
     /** Returns whether one of these nodes has accepted another proposal. */
     boolean isAnotherUnderWay() {
         return initialVoters().stream()

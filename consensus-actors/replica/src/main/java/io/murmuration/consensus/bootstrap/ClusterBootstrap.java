@@ -54,6 +54,9 @@ public final class ClusterBootstrap implements Bootstrap {
     /** After this time, a bootstrap that other nodes still wait for has most likely failed. */
     private static final long FAILED_NANOS = 30_000_000_000L;
 
+    /** How long the only initial member waits for silent seeds. */
+    private static final long SILENCE_NANOS = 10_000_000_000L;
+
     private final BootstrapSettings settings;
     private final boolean mayFound;
     private final RandomGenerator random;
@@ -73,6 +76,7 @@ public final class ClusterBootstrap implements Bootstrap {
     private long joinCluster;
     private List<String> joinEndpoints = List.of();
     private String waiting = "";
+    private boolean haveSeedsAnswered;
 
     /**
      * Continues from the state recorded in the data directory.
@@ -179,6 +183,16 @@ public final class ClusterBootstrap implements Bootstrap {
         }
     }
 
+    /** Returns whether {@link #seedsAnswered} matters: no other node has to agree (B-11). */
+    public boolean heedsSeeds() {
+        return phase == Phase.EMPTY && mayFound && settings.initialMembers().size() == 1 && settings.settleNanos() > 0;
+    }
+
+    /** Sets whether a live member is at each address that the seeds list. */
+    public void seedsAnswered(boolean all) {
+        haveSeedsAnswered = all;
+    }
+
     private void evaluate(long nowNanos) {
         switch (phase) {
             case EMPTY, JOINING -> joinOrPropose(nowNanos);
@@ -254,6 +268,10 @@ public final class ClusterBootstrap implements Bootstrap {
         SortedSet<String> voters = view.initialVoters();
         if (!voters.first().equals(settings.name())) {
             explain("this node waits for the proposal of " + voters.first() + ", the node with the lowest name");
+        } else if (heedsSeeds()
+                && (!haveSeedsAnswered || view.hasEarlierFounder())
+                && nowNanos - readySinceNanos < SILENCE_NANOS) {
+            explain("this node is the only initial member, and waits up to 10 s for its seeds to show a cluster");
         } else if (nowNanos - readySinceNanos >= settings.settleNanos()) {
             explain("");
             List<ReplicaAddress> replicas = new ArrayList<>();

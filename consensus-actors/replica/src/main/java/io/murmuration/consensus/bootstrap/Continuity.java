@@ -14,11 +14,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Continuity {
 
+    /** How long a node that every founding has to ask waits for silent seeds. */
+    private static final long PATIENCE_NANOS = 15_000_000_000L;
+
     /** The cluster of which this process is sure; 0 = none. */
     private long sure;
 
     private @Nullable List<Address> seeds;
     private String why = "";
+    private @Nullable Long unsureSinceNanos;
 
     /** This process takes part in the founding of that cluster, or a person has made it. */
     public void begins(long cluster) {
@@ -39,11 +43,19 @@ public final class Continuity {
         return why;
     }
 
-    /** Returns the cluster to which this node has to give way; 0 if there is none. */
-    public long look(long cluster, Fleet fleet) {
+    /**
+     * Returns the cluster to which this node has to give way; 0 if there is none.
+     *
+     * @param isAwaited whether it has returned with a replica to an address that a fixed list of
+     *     seeds names. By T-1, nobody with that list has founded a cluster while it was silent
+     */
+    public long look(long cluster, Fleet fleet, boolean isAwaited, long nowNanos) {
         if (isSureOf(cluster)) {
             return 0;
         }
+        long since = unsureSinceNanos == null ? nowNanos : unsureSinceNanos;
+        unsureSinceNanos = since;
+        boolean needsAll = !isAwaited || nowNanos - since < PATIENCE_NANOS;
         List<Instance> others = fleet.instances().stream()
                 .filter(each -> each.member().isLive() && !each.name().equals(fleet.self()))
                 .toList();
@@ -51,10 +63,13 @@ public final class Continuity {
                 .filter(each -> each.advertisement().state() == State.INITIALISED
                         && !each.advertisement().isUnsure())
                 .toList();
-        String open = witnesses.stream().anyMatch(each -> each.isFor(cluster)) ? "" : whyOpen(cluster, fleet, others);
+        String open = witnesses.stream().anyMatch(each -> each.isFor(cluster))
+                ? ""
+                : whyOpen(cluster, fleet, others, needsAll);
         if (open.isEmpty()) {
             sure = cluster;
             seeds = null;
+            unsureSinceNanos = null;
             return 0;
         }
         why = "this node continues from its files or joins one that does, and serves when it knows that no newer"
@@ -69,7 +84,7 @@ public final class Continuity {
     }
 
     /** A node that has entered this cluster founds no other, but an empty one may be doing so. */
-    private String whyOpen(long cluster, Fleet fleet, List<Instance> others) {
+    private String whyOpen(long cluster, Fleet fleet, List<Instance> others, boolean needsAll) {
         for (Instance each : others) {
             if (isRival(each, cluster, fleet)) {
                 return each.name() + " belongs to cluster "
@@ -90,6 +105,7 @@ public final class Continuity {
         }
         return fleet.silent(listed).stream()
                 .findFirst()
+                .filter(silent -> needsAll)
                 .map(silent -> "the seeds list " + silent + ", where no instance has answered. Start one there, or"
                         + " take the address out of the seeds")
                 .orElse("");
@@ -98,9 +114,6 @@ public final class Continuity {
     /** A recovery has rules of its own. */
     private static boolean isRival(Instance member, long cluster, Fleet fleet) {
         long other = member.advertisement().clusterId();
-        return !member.isFor(cluster)
-                && !fleet.hasEnded(other)
-                && !ClusterIdLineage.continues(other, cluster)
-                && !ClusterIdLineage.continues(cluster, other);
+        return !member.isFor(cluster) && !fleet.hasEnded(other) && !ClusterIdLineage.areRelated(other, cluster);
     }
 }

@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param arbiterMark stands for the record that it has read at an arbiter, 0 = none. It is folded
  *     to 16 bits
  * @param isUnsure whether it does not know yet that no other cluster has followed its own
+ * @param disputes whether its cluster has a leader, and a node of it has founded another one alone
  */
 public record NodeAdvertisement(
         String endpoint,
@@ -37,7 +38,8 @@ public record NodeAdvertisement(
         Kind kind,
         Stage stage,
         long arbiterMark,
-        boolean isUnsure) {
+        boolean isUnsure,
+        boolean disputes) {
 
     /** The key in the endpoints of a member. */
     public static final String ENDPOINT = "raft";
@@ -104,6 +106,7 @@ public record NodeAdvertisement(
 
     private static final String FORMAT = "1";
     private static final String UNSURE = "q";
+    private static final String DISPUTES = "d";
 
     public NodeAdvertisement {
         arbiterMark = arbiterMark == 0 ? 0 : Long.remainderUnsigned(arbiterMark - 1, 0xffff) + 1;
@@ -128,7 +131,20 @@ public record NodeAdvertisement(
     /** Creates the advertisement of a node that has not replaced a crashed process. */
     public NodeAdvertisement(
             String endpoint, long clusterId, long replicaId, boolean voter, int expects, State state, int level) {
-        this(endpoint, clusterId, replicaId, voter, expects, state, level, 0, Kind.LASTING, Stage.STAYING, 0, false);
+        this(
+                endpoint,
+                clusterId,
+                replicaId,
+                voter,
+                expects,
+                state,
+                level,
+                0,
+                Kind.LASTING,
+                Stage.STAYING,
+                0,
+                false,
+                false);
     }
 
     /** Returns a copy that names the former process. */
@@ -145,7 +161,8 @@ public record NodeAdvertisement(
                 kind,
                 stage,
                 arbiterMark,
-                isUnsure);
+                isUnsure,
+                disputes);
     }
 
     /** Returns a copy of that kind. */
@@ -162,7 +179,8 @@ public record NodeAdvertisement(
                 other,
                 stage,
                 arbiterMark,
-                isUnsure);
+                isUnsure,
+                disputes);
     }
 
     /** Returns a copy at that stage. */
@@ -179,19 +197,51 @@ public record NodeAdvertisement(
                 kind,
                 other,
                 arbiterMark,
-                isUnsure);
+                isUnsure,
+                disputes);
     }
 
     /** Returns a copy with that mark of the arbiter's record. */
     public NodeAdvertisement withArbiterMark(long mark) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark, isUnsure);
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark, isUnsure,
+                disputes);
     }
 
     /** Returns a copy that is unsure of its cluster, or not. */
     public NodeAdvertisement unsure(boolean is) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, arbiterMark, is);
+                endpoint,
+                clusterId,
+                replicaId,
+                voter,
+                expects,
+                state,
+                level,
+                former,
+                kind,
+                stage,
+                arbiterMark,
+                is,
+                disputes);
+    }
+
+    /** Returns a copy that disputes another cluster, or does not. */
+    public NodeAdvertisement disputing(boolean does) {
+        return new NodeAdvertisement(
+                endpoint,
+                clusterId,
+                replicaId,
+                voter,
+                expects,
+                state,
+                level,
+                former,
+                kind,
+                stage,
+                arbiterMark,
+                isUnsure,
+                does);
     }
 
     public boolean isTransient() {
@@ -204,7 +254,7 @@ public record NodeAdvertisement(
      */
     public NodeAdvertisement withoutReplica() {
         return new NodeAdvertisement(
-                endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark, isUnsure);
+                endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark, isUnsure, disputes);
     }
 
     /**
@@ -221,7 +271,7 @@ public record NodeAdvertisement(
                 Long.toHexString(clusterId),
                 Long.toHexString(replicaId),
                 endpoint);
-        String letters = kind.letter + stage.letter + (isUnsure ? UNSURE : "");
+        String letters = kind.letter + stage.letter + (isUnsure ? UNSURE : "") + (disputes ? DISPUTES : "");
         String tail = letters.isEmpty() ? "" : ";" + letters;
         String marked = ";" + letters + ";" + Long.toHexString(arbiterMark);
         tail = arbiterMark != 0 && fits(first + ";" + level + ";" + marked) ? marked : tail;
@@ -285,7 +335,8 @@ public record NodeAdvertisement(
                         fields.size() > 10 && fields.get(10).matches("[0-9a-f]{1,4}")
                                 ? Long.parseLong(fields.get(10), 16)
                                 : 0,
-                        letters.contains(UNSURE));
+                        letters.contains(UNSURE),
+                        letters.contains(DISPUTES));
             }
         }
         throw new IllegalArgumentException("'" + text + "' has no state that this release knows");

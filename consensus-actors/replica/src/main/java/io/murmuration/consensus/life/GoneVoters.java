@@ -4,6 +4,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.SeenMembers.SeenMember;
+import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
@@ -63,6 +64,8 @@ public final class GoneVoters {
     private List<ReplicaAddress> voters = List.of();
     private List<String> full = List.of();
     private long knownAtIndex;
+    private boolean isRefusedByAnother;
+    private boolean hasAnyAnswered;
     private @Nullable MembershipView view;
     /** The voters without which no majority answers; empty while one does. */
     private List<ReplicaAddress> gone = List.of();
@@ -137,6 +140,7 @@ public final class GoneVoters {
      */
     public void surveyed(Collection<String> asked, Collection<String> refused, Survey survey) {
         survey.bestInformed().ifPresent(this::learn);
+        hasAnyAnswered = !survey.answers().isEmpty();
         if (view == null && survey.answers().isEmpty()) {
             met.clear(); // a client learns only from replicas that a voter has left
         }
@@ -168,6 +172,24 @@ public final class GoneVoters {
     /** Notes the endpoints that have answered the last survey that they wait for space. */
     public void haveFullDisks(List<String> endpoints) {
         full = List.copyOf(endpoints);
+    }
+
+    /** Notes whether a node of an unrelated cluster has refused the last survey. */
+    public void refusedByAnother(boolean has) {
+        isRefusedByAnother = has;
+    }
+
+    /** Returns whether an unrelated cluster runs at a voter, or is all that this node finds. */
+    private boolean seemsReplaced() {
+        List<Member> members = view == null ? List.of() : List.copyOf(view.members());
+        return (isRefusedByAnother && !hasAnyAnswered)
+                || members.stream()
+                        .filter(member -> !hasAnyAnswered
+                                || gone.stream().anyMatch(voter -> voter.node().equals(member.name())))
+                        .filter(Member::isLive)
+                        .flatMap(member -> NodeAdvertisement.of(member).stream())
+                        .anyMatch(node -> node.state() == NodeAdvertisement.State.INITIALISED
+                                && !ClusterIdLineage.areRelated(node.clusterId(), cluster));
     }
 
     private String fateOf(ReplicaAddress voter) {
@@ -224,6 +246,12 @@ public final class GoneVoters {
         if (gone.stream().anyMatch(voter -> fateOf(voter).equals(FULL))) {
             return "the store has no majority that can write (" + String.join(", ", each)
                     + "). Free space on the disks; the voters then go on by themselves";
+        }
+        if (help == Help.NONE && seemsReplaced()) {
+            return "cluster " + Long.toHexString(cluster) + " has no majority (" + String.join(", ", each)
+                    + "), and another cluster runs in its place. If that was restored from a backup, restart this"
+                    + " node, with an empty data directory if it has one. Otherwise stop the nodes of the other"
+                    + " cluster first";
         }
         String which = voters.size() == 1 ? "its only voter is" : gone.size() + " of its " + voters.size() + " voters";
         String verb = voters.size() == 1 ? "" : gone.size() == 1 ? " is" : " are";

@@ -93,6 +93,11 @@ public final class NodeLife {
 
     private boolean isLookingUp;
 
+    /** Whether a node of this cluster has founded a {@link SecondCluster}. */
+    private boolean disputes;
+
+    private boolean isSurveyDue;
+
     /** Whether the next tick has to call {@link #refresh}. */
     private boolean isStale;
 
@@ -173,9 +178,34 @@ public final class NodeLife {
         if (stay != null && permit.endsBeside(stay.cluster(), discovered)) {
             waiting(waiting);
         }
+        if (!isTransient()) {
+            dispute(discovered);
+        }
         process.locate(stay == null ? 0 : stay.cluster(), discovered);
         if (stay != null && isTransient() && (state() == State.JOINING || state() == State.SERVING)) {
             keepSpares(stay);
+        }
+    }
+
+    private void dispute(List<DiscoveredNode> discovered) {
+        boolean serves =
+                stay != null && stay.cluster() != 0 && permit.whyEnded().isEmpty();
+        List<String> founders = serves ? SecondCluster.foundersBeside(cluster(), discovered) : List.of();
+        // The autopilot may remove the founder's replica before the other cluster has heard.
+        boolean does = !founders.isEmpty()
+                && (disputes
+                        || SecondCluster.isDisputed(founders, settings.goal().named(), process.survey()));
+        if (does != disputes) {
+            disputes = does;
+            advertise();
+        }
+        if (!founders.isEmpty() && !does && !isSurveyDue && order != Order.STOP) {
+            isSurveyDue = true;
+            process.surveyAgain();
+            process.after(LOOK_UP, () -> {
+                isSurveyDue = false;
+                changed();
+            });
         }
     }
 
@@ -184,7 +214,8 @@ public final class NodeLife {
         if (!lacksRecord()) {
             return 0;
         }
-        long newer = continuity.look(cluster, fleet);
+        boolean isAwaited = replicas != null && replicas.isRestarted() && process.isFixedSeed();
+        long newer = continuity.look(cluster, fleet, isAwaited, process.nowNanos());
         String why = continuity.isSureOf(cluster) ? "" : continuity.why();
         if (!why.equals(whyUnsure)) {
             whyUnsure = why;
@@ -309,6 +340,7 @@ public final class NodeLife {
     private void replicasStopped() {
         replicas = null;
         whyUnsure = "";
+        disputes = false;
         changed();
         List<Runnable> due = List.copyOf(whenStopped);
         whenStopped.clear();
@@ -557,6 +589,7 @@ public final class NodeLife {
                 .unsure(lacksRecord()
                         && given.state() == NodeAdvertisement.State.INITIALISED
                         && !continuity.isSureOf(given.clusterId()))
+                .disputing(disputes && given.state() == NodeAdvertisement.State.INITIALISED)
                 .withArbiterMark(generations == null ? 0 : generations.mark());
         if (!shown.equals(advertised)) {
             advertised = shown;

@@ -54,6 +54,9 @@ public interface NodeProcess {
     /** Looks the seeds up. There is no answer if that fails. */
     void lookUpSeeds(Consumer<List<Address>> then);
 
+    /** Returns whether the settings name this node's own address as a seed. */
+    boolean isFixedSeed();
+
     void advertise(NodeAdvertisement advertisement);
 
     /** Sends a message, which may be lost, duplicated or delayed. */

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
 
+    private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+
     private final NodeLife life;
     private final NodeProcess process;
     private final NodeFiles files;
@@ -59,9 +61,22 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
 
     void start() {
         input(Bootstrap::start);
+        askSeeds();
         if (files.standing() instanceof Standing.Initialised done) {
             begin(done.clusterId(), done.replicaId());
         }
+    }
+
+    private void askSeeds() {
+        if (bootstrap instanceof ClusterBootstrap own && own.heedsSeeds() && life.isCurrent(this)) {
+            process.after(ASK_AGAIN, this::askSeeds);
+            process.lookUpSeeds(seeds -> own.seedsAnswered(seeds.stream().allMatch(this::hasAnswered)));
+        }
+    }
+
+    private boolean hasAnswered(Address seed) {
+        return process.view().members().stream()
+                .anyMatch(member -> member.isLive() && member.address().isSameAs(seed));
     }
 
     long cluster() {

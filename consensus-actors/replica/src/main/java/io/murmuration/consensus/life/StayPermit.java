@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * The permit of the replicas of one {@link Stay}. It ends for good when the node hears that its
- * cluster was recovered as another: that this one falls silent later would prove nothing.
+ * cluster was recovered as another, or is a {@link SecondCluster}: that the other one falls silent
+ * later would prove nothing.
  */
 final class StayPermit implements Permit {
 
@@ -26,17 +27,20 @@ final class StayPermit implements Permit {
 
     /** Returns whether it has ended just now. */
     boolean endsBeside(long cluster, List<DiscoveredNode> members) {
+        if (!whyEnded.isEmpty()) {
+            return false;
+        }
         for (DiscoveredNode member : members) {
             NodeAdvertisement other = member.nodeAdvertisement();
-            if (whyEnded.isEmpty()
-                    && other.state() == NodeAdvertisement.State.INITIALISED
+            if (other.state() == NodeAdvertisement.State.INITIALISED
                     && ClusterIdLineage.continues(other.clusterId(), cluster)) {
                 whyEnded = "cluster " + Long.toHexString(cluster) + " serves no more, because it was recovered as "
                         + Long.toHexString(other.clusterId());
                 return true;
             }
         }
-        return false;
+        whyEnded = SecondCluster.whyWrong(cluster, members);
+        return !whyEnded.isEmpty();
     }
 
     /** Returns empty while it has not ended. */

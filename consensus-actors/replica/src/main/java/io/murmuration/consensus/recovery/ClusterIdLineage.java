@@ -3,9 +3,9 @@ package io.murmuration.consensus.recovery;
 import java.util.Collection;
 
 /**
- * Relates the id of a cluster that was recovered at running nodes to the id of the former one. The
- * high 32 bits stay, the next 8 count the recoveries, and the low 24 are random. So everyone who
- * sees both ids knows which cluster continues the other, and nothing else is stored or published.
+ * Relates the id of a cluster that was recovered to the id of the former one. The high 32 bits
+ * stay, the next 8 count the recoveries, and the low 24 are random. So everyone who sees both ids
+ * knows which cluster continues the other, and nothing else is stored or published.
  */
 public final class ClusterIdLineage {
 
@@ -25,6 +25,11 @@ public final class ClusterIdLineage {
         return former != 0
                 && later >>> Integer.SIZE == former >>> Integer.SIZE
                 && (byte) ((later >>> RANDOM_BITS) - (former >>> RANDOM_BITS)) > 0;
+    }
+
+    /** Returns whether the two are the same cluster, or one continues the other. */
+    public static boolean areRelated(long one, long other) {
+        return one == other || continues(one, other) || continues(other, one);
     }
 
     /** Returns whether one of these clusters continues {@code cluster}. */

@@ -18,6 +18,8 @@ public final class Handshake {
     private static final String WRONG_CLUSTER = "wrong cluster";
 
     /** Precedes the id of the later cluster in a refusal; a comma follows the id. */
+    private static final String TWICE = "' was bootstrapped twice";
+
     private static final String RECOVERED_AS = " was recovered as ";
 
     /** Precedes the id of a transient node's cluster in its refusal; a comma follows the id. */
@@ -66,6 +68,11 @@ public final class Handshake {
     /** Returns the refusal of a client for which this node has no room. */
     public String full(String why) {
         return "node " + node + FULL + ": " + why;
+    }
+
+    /** Returns whether a text has the refusal of a node of an unrelated cluster. */
+    public static boolean namesUnrelatedCluster(String why) {
+        return why.contains(TWICE);
     }
 
     /** Returns the recovered clusters that the refusals in a text name. */
@@ -153,7 +160,7 @@ public final class Handshake {
             return WRONG_CLUSTER + " id: " + Long.toHexString(isLater ? otherId : clusterId) + RECOVERED_AS
                     + Long.toHexString(isLater ? clusterId : otherId) + ", and one of the two nodes has not followed";
         }
-        return WRONG_CLUSTER + " id: cluster '" + cluster + "' was bootstrapped twice: one node belongs to cluster id "
+        return WRONG_CLUSTER + " id: cluster '" + cluster + TWICE + ": one node belongs to cluster id "
                 + Long.toHexString(otherId) + ", the other to " + Long.toHexString(clusterId)
                 + "; clusters never merge: move one node's data away, or correct the address";
     }

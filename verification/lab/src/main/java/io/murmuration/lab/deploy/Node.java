@@ -282,6 +282,11 @@ final class Node extends Host implements NodeProcess {
     }
 
     @Override
+    public boolean isFixedSeed() {
+        return false;
+    }
+
+    @Override
     public void advertise(NodeAdvertisement said) {
         advertised = said;
         gossip.publish(said, MemberState.ALIVE);

@@ -187,6 +187,16 @@ final class VoterNode implements NodeProcess {
     }
 
     @Override
+    public boolean isFixedSeed() {
+        MembershipSettings.Discovery discovery = membership.settings().discovery();
+        MembershipView seen = membership.view();
+        return discovery.method().equals(MembershipSettings.Discovery.CONFIG)
+                && seen.member(seen.self())
+                        .filter(self -> discovery.seeds().stream().anyMatch(self.address()::isSameAs))
+                        .isPresent();
+    }
+
+    @Override
     public void advertise(NodeAdvertisement advertisement) {
         membership.updateEndpoint(NodeAdvertisement.ENDPOINT, advertisement.text());
     }

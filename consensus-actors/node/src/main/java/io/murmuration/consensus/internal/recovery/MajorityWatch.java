@@ -135,6 +135,8 @@ final class MajorityWatch {
                 replies.failures()
                         .values()
                         .forEach(why -> foreign.addAll(Handshake.clustersIn(String.valueOf(why.getMessage()))));
+                voters.refusedByAnother(failures.values().stream()
+                        .anyMatch(why -> Handshake.namesUnrelatedCluster(String.valueOf(why.getMessage()))));
                 voters.haveFullDisks(replies.full());
                 voters.surveyed(endpoints, replies.refused(), survey);
                 conclude(survey);

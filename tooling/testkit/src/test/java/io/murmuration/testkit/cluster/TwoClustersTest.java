@@ -1,0 +1,185 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.ClusterRecovery;
+import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node founds, recovers or restores a cluster while nodes of another one exist. */
+@Tag("cluster")
+@Tag("slow")
+class TwoClustersTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(20);
+    private static final String ONE_FOUNDER = "expect = 1, initial-members = [node-1], autopilot.voters = 3";
+
+    private static long put(Platform platform, Instance at) {
+        return platform.await(at.coordination.kv().put("key", "value"));
+    }
+
+    private static boolean hasKey(Platform platform, Instance at) {
+        return platform.await(at.coordination.kv().get("key")).isPresent();
+    }
+
+    private static List<Instance> grown(Platform platform) {
+        List<Instance> all = platform.start(3);
+        platform.await("all vote", () -> platform.voters().size() == 3);
+        put(platform, all.get(0));
+        return all;
+    }
+
+    /** Starts the first node with an empty disk. It reaches no other one for that time. */
+    private static Instance emptied(Platform platform, List<Instance> all, Duration silence) {
+        Instance first = all.get(0);
+        platform.crash(List.of(first));
+        platform.cutOff(List.of(first), true);
+        Instance again = platform.restart(first, new MemoryDirectory(first.name()));
+        platform.pass(silence);
+        platform.cutOff(List.of(first), false);
+        platform.pass(A_WHILE.multipliedBy(2));
+        return again;
+    }
+
+    @Test
+    void anEmptiedFounderJoinsIfItsSeedsAreSilentForSomeSeconds() {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
+            Instance again = emptied(platform, grown(platform), Duration.ofSeconds(5));
+
+            assertThat(hasKey(platform, again)).isTrue();
+        }
+    }
+
+    @Test
+    void aSecondClusterOfAnEmptiedFounderStopsWhenItSeesTheFirst() {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
+            List<Instance> all = grown(platform);
+
+            Instance again = emptied(platform, all, A_WHILE);
+
+            assertThatThrownBy(() -> hasKey(platform, again)).hasMessageContaining("serves no more");
+            assertThat(again.waiting).contains("raft reset");
+            put(platform, all.get(1));
+            platform.crash(List.of(again));
+            assertThat(hasKey(platform, platform.restart(again, new MemoryDirectory(again.name()))))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aLeftoverWithoutMajorityDoesNotStopANewClusterOfItsFounder() {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
+            List<Instance> all = grown(platform);
+            platform.crash(all);
+            Instance again = platform.restart(all.get(0), new MemoryDirectory("node-1"));
+            put(platform, again);
+
+            platform.restart(all.get(2));
+            platform.pass(A_WHILE);
+
+            put(platform, again);
+        }
+    }
+
+    @Test
+    void separateClustersThatMeetBothGoOn() {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
+            List<Instance> all = grown(platform);
+            platform.cutFromNext(all, 1);
+            Instance other = platform.start(1, "murmuration.consensus.initial-members = [node-4]")
+                    .get(0);
+
+            platform.cutOff(List.of(other), false);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(other.waiting).contains("never merged");
+            assertThat(hasKey(platform, other)).isFalse();
+            assertThat(hasKey(platform, all.get(0))).isTrue();
+        }
+    }
+
+    @Test
+    void theFormerMajorityStopsWhenItSeesARecoveredDirectory() {
+        try (Platform platform = new Platform("expect = 3")) {
+            List<Instance> all = grown(platform);
+            platform.crash(all);
+            MemoryDirectory disk = all.get(0).disk.afterCrash();
+            try (NodeDirectory directory = disk.open()) {
+                ClusterRecovery.recover(directory);
+            }
+
+            Instance recovered = platform.restart(all.get(0), disk);
+            Instance former = platform.restart(all.get(1));
+            platform.restart(all.get(2));
+            platform.pass(A_WHILE);
+
+            assertThatThrownBy(() -> put(platform, former)).hasMessageContaining("was recovered as");
+            put(platform, recovered);
+            platform.await(former.coordination.recovery().recover());
+            assertThat(hasKey(platform, former)).isTrue();
+        }
+    }
+
+    @Test
+    void clientsThatOutliveARestoreAdviseARestartAndNoRecovery() throws IOException {
+        try (Platform platform = new Platform("expect = 1")) {
+            Instance server = platform.start(1).get(0);
+            String client = "murmuration.consensus.role = client\n";
+            Instance member = platform.launch(1, client).get(0);
+            String address = platform.await(server.coordination.admin().status())
+                    .replicas()
+                    .get(0)
+                    .address()
+                    .endpoint();
+            Instance outside = platform.launch(
+                            1, client + "murmuration.consensus.client.addresses = [\"" + address + "\"]")
+                    .get(0);
+            put(platform, member);
+            put(platform, outside);
+            platform.pass(A_WHILE);
+            ByteArrayOutputStream file = new ByteArrayOutputStream();
+            platform.await(server.coordination.backup()).writeTo(file);
+            platform.crash(List.of(server));
+            MemoryDirectory disk = new MemoryDirectory(server.name());
+            try (NodeDirectory directory = disk.open()) {
+                Backup.restore(new ByteArrayInputStream(file.toByteArray()), directory);
+            }
+
+            platform.restart(server, disk);
+            platform.pass(A_WHILE);
+
+            for (Instance each : List.of(member, outside)) {
+                assertThatThrownBy(() -> put(platform, each))
+                        .hasMessageContaining("restart this node")
+                        .hasMessageNotContaining("recover --force");
+            }
+        }
+    }
+
+    @Test
+    void theOnlyTransientInstanceOfAFixedListOfSeedsServesAgainAfterACrash() {
+        try (Cluster cluster =
+                Cluster.start(new ClusterSettings(3, 1, "murmuration.consensus { transient = on, expect = 1 }"))) {
+            Node last = cluster.node(1);
+            cluster.await(last.coordination().kv().put("key", "value"));
+            cluster.faults().leave(cluster.node(3));
+            cluster.faults().leave(cluster.node(2));
+            cluster.faults().crash(last);
+
+            cluster.faults().restart(last);
+            cluster.time().advance(A_WHILE);
+
+            assertThat(cluster.await(last.coordination().kv().get("key"))).isPresent();
+        }
+    }
+}
