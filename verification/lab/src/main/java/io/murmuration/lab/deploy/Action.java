@@ -19,6 +19,8 @@ enum Action implements Fault.Kind {
     /** The instances of more than half of the voters are lost at one moment. */
     LOSE_MAJORITY,
     LOSE_ALL,
+    /** Without an arbiter, all instances crash and return with their files, mostly too late. */
+    RETURN,
     /** A pod ends with its disk, and a new one takes its place. */
     CRASH,
     /** A process is killed, and starts again in its pod. */

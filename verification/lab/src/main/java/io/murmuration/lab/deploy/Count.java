@@ -19,6 +19,7 @@ enum Count {
     /** Swaps that only a deposed primary has taken. */
     SWAPS_UNCONFIRMED,
     UNLISTED,
+    RETURNS_TO_SUCCESSORS,
     /** Answers of a former cluster without a lease, which could not read the record. */
     ANSWERS_OF_FORMER,
     FAULTS_IN_CLAIM,

@@ -72,7 +72,7 @@ record DeployPlan(
         int expect = lasting || random.nextInt(3) > (arbiter ? 1 : 0) ? 3 : 1;
         int instances = lasting ? expect : expect + random.nextInt(random.nextBoolean() ? 3 : 6);
         List<Action> known = Stream.of(Action.values())
-                .filter(each -> arbiter || !each.needsArbiter())
+                .filter(each -> each != Action.RETURN && (arbiter || !each.needsArbiter()))
                 .toList();
         List<Action> steps = lasting
                 ? List.of(Action.SURGE, Action.BLUE_GREEN)
@@ -92,6 +92,9 @@ record DeployPlan(
         }
         long gossip = (random.nextInt(3) == 0 ? 250 : 40) * MILLI;
         long spread = random.nextBoolean() ? 20 * MILLI : 2 * SECOND;
+        if (!lasting && !arbiter && random.nextBoolean()) {
+            actions.add(Fault.draw(random, actions.size(), Action.RETURN, 2 * SECOND));
+        }
         return new DeployPlan(seed, instances, expect, features, gossip, spread, List.copyOf(actions));
     }
 

@@ -125,6 +125,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             }
             case SCALE -> scale(1 + (int) (step.strength() * step.strength() * MAX_INSTANCES));
             case RECREATE -> recreate(patient);
+            case RETURN -> crashAndReturn(step);
             default -> lose(step);
         }
     }
@@ -158,6 +159,34 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             after(random.nextLong(40 * SECOND), this::recover);
         }
         simulation().runUntil(nowNanos() + 3 * SECOND);
+    }
+
+    /** T-8 and T-9. The platform takes the crashed instances for lost, unless they return soon. */
+    private void crashAndReturn(Fault<Action> step) {
+        await(
+                () -> isLost() || (!troubles.areUnderWay() && unsettled().isEmpty()),
+                () -> "faults or instances do not end");
+        if (isLost() || plan().hasArbiter() || !plan().isTransient()) {
+            return;
+        }
+        List<Pod> old = staying();
+        long former = old.get(0).known;
+        note("deployment", "crashes " + old);
+        old.forEach(this::kill);
+        if (step.strength() < 0.25) {
+            troubles.bringBack(old, 0);
+            return;
+        }
+        judge.givenUp(former);
+        old.forEach(pod -> pod.unlistedNanos = nowNanos());
+        start(Math.max(old.size(), plan().expect()));
+        awaitReady();
+        // The rules trust the seeds, so even a late list has to show the successors.
+        simulation().runUntil(nowNanos() + 3 * SECOND);
+        troubles.bringBack(old, step.isOfLeader() ? 0 : 3 * step.lengthNanos());
+        await(() -> !judge.lingerIn(former, old) && !troubles.areUnderWay(), () -> old + " do not give way");
+        tally().add(Count.RETURNS_TO_SUCCESSORS);
+        retire(old, true);
     }
 
     private void recover() {

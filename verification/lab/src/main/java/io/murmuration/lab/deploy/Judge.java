@@ -394,6 +394,21 @@ final class Judge {
         }
     }
 
+    /** The platform has taken all instances of a cluster for lost, and starts others. */
+    void givenUp(long id) {
+        cluster(id).ended = true;
+    }
+
+    /** Returns whether one of these instances has yet to leave a cluster that was given up. */
+    boolean lingerIn(long id, List<Pod> pods) {
+        for (Pod pod : pods) {
+            Invariant.ONE_CLUSTER.require(
+                    pod.known != id || !pod.isReady(),
+                    () -> pod + " is ready in " + shown(id) + ", and " + shown(newest) + " is current");
+        }
+        return pods.stream().anyMatch(pod -> pod.known != newest);
+    }
+
     /** An instance deletes its files of this cluster; 0 if it has none. */
     void discards(Pod pod, long id) {
         if (id != 0 && cluster(id).sealedBy == pod) {

@@ -115,6 +115,14 @@ final class Troubles {
         }
     }
 
+    /** Starts crashed instances again, one by one. For that time they reach only each other. */
+    void bringBack(List<Pod> crashed, long apartNanos) {
+        if (apartNanos > 0) {
+            last(apartNanos, cut(crashed, false));
+        }
+        crashed.forEach(pod -> last(random.nextLong(3 * SECOND), () -> world.launch(pod)));
+    }
+
     /** Returns the node whose moment it is, the leader, or any. */
     private @Nullable Pod victim(Fault<Action> fault, @Nullable Pod actor) {
         Node leader = world.leader();

@@ -15,6 +15,9 @@ final class DeploymentBugs {
             Bug.of("founding", "founders do not wait for a silent address")
                     .at("bootstrap.FoundingPlan", "else if (!silent.isEmpty())", "else if (silent.size() < 0)")
                     .foundBy("ONE_CLUSTER", "PROGRESS"),
+            Bug.of("founding", "an instance that returns with its files does not wait for a silent address")
+                    .at("bootstrap.Continuity", ".filter(silent -> needsAll)", ".filter(silent -> false)")
+                    .foundBy("ONE_CLUSTER"),
             Bug.of("founding", "a new cluster does not continue at the clock")
                     .at(
                             "internal.backup.TransientFounding",
