@@ -91,8 +91,8 @@ public final class EntityType<M> {
 
     /**
      * Limits the states, reminders and stored messages of this type together, in bytes as the store
-     * counts them. The default is a quarter of the store's quota. The effects of reminders and
-     * stored messages may exceed it by an eighth, so that a backlog has room to be handled.
+     * counts them. The default is a quarter of the store's quota. The quota admits new work: the
+     * effects of reminders and stored messages may exceed it, so that a backlog is handled.
      */
     public EntityType<M> withQuota(long bytes) {
         if (bytes < 1) {

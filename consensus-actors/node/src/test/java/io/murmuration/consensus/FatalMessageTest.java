@@ -64,7 +64,7 @@ class FatalMessageTest {
             Kv kv = store.coordination.kv();
             Payload message = new Payload(STRING_SERIALIZER, "", "", Bytes.of("text"));
             byte[] send =
-                    EntityCodec.encode(new EntityCommand.Send(new Target("fatal", 1, false, 0, "ann"), "", message));
+                    EntityCodec.encode(new EntityCommand.Send(new Target("fatal", 1, false, 0, "ann"), "", message, 0));
             get(kv.client().command(() -> send, EntityCodec::decodeResult));
             node.coordination.entities(fatal());
             get(begun);

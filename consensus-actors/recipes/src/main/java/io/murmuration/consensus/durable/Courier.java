@@ -3,11 +3,13 @@ package io.murmuration.consensus.durable;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * stored before its delivery, and taken back if it only has to wait. {@link Trials} keeps it apart
  * from other such items.
  *
+ * <p>A message whose effect finds no room in the store lets those of other senders pass that are
+ * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
+ *
  * <p>Pure and single-threaded; times are those of the wall clock.
  */
 public final class Courier {
@@ -46,6 +51,12 @@ public final class Courier {
          * Passes an item to its entity, which starts if need be; answered by {@link #delivered}.
          */
         void deliver(String id, Item item, Step.Settlement settlement);
+
+        /**
+         * The item that a plain entity has yet to handle or confirm is stored no longer; answered
+         * by {@link #delivered}, unless that is under way.
+         */
+        void withdraw(String id);
 
         /** Tells an entity whether it is kept alive; answered by {@link #delivered}. */
         void keep(String id, boolean isKept);
@@ -78,6 +89,9 @@ public final class Courier {
 
     /** An entity that is kept alive has failed again if it ends within this time. */
     private static final long STABLE_MILLIS = 60_000;
+
+    /** A clock that goes back by less only delays the visits by as much. */
+    private static final long STEP_MILLIS = 1_000;
 
     /**
      * When an entity is visited next.
@@ -120,6 +134,18 @@ public final class Courier {
         boolean hasProgressed;
         boolean hasPassedMessage;
 
+        /** The revision of the last deletion among the keys of a plain entity. */
+        long deletedRevision;
+
+        /** Whether its item was deleted, at a plain entity. */
+        boolean isWithdrawn;
+
+        /** Whether the store has no room for the effect of its item. */
+        boolean lacksRoom;
+
+        /** Whether it has gone on to the messages that pass one without room. */
+        boolean isPassing;
+
         /**
          * The item that is delivered or written; null during a read, or the end of a keep-alive.
          */
@@ -145,7 +171,6 @@ public final class Courier {
     private final Function<String, Target> targets;
     private final Compare guard;
     private final int atOnce;
-    private final long startMillis;
     private final Effects effects;
     private final TreeSet<Appointment> agenda =
             new TreeSet<>(Comparator.comparingLong(Appointment::dueMillis).thenComparing(Appointment::id));
@@ -163,6 +188,9 @@ public final class Courier {
     /** What has not changed since this revision is from a former holder of the slot. */
     private long inheritedRevision;
 
+    private long startMillis;
+    private long tickedMillis;
+
     /**
      * @param targets returns the entity of an id
      * @param atOnce the limit for visits that are under way and not slow
@@ -173,6 +201,7 @@ public final class Courier {
         this.atOnce = atOnce;
         this.effects = effects;
         startMillis = nowMillis;
+        tickedMillis = nowMillis;
     }
 
     /** Takes a page of the slot's agenda. The changes since the first page must follow. */
@@ -191,19 +220,37 @@ public final class Courier {
                 continue;
             }
             if (visit != null) {
-                Bytes prefix = targets.apply(id).pending();
-                visit.items.removeIf(item -> item.isReminder()
-                        && !item.keepsAlive()
-                        && prefix.concat(item.name()).equals(change.entry().key()));
+                changed(visit, change, changed.revision());
             }
             if (!change.isDelete()) {
-                expect(id, Pending.decode(change.entry().value()).dueMillis(), nowMillis);
+                expect(id, Pending.decode(change.entry().value()).dueMillis(nowMillis), nowMillis);
             } else if (byId.containsKey(id) || kept.containsKey(id) || (visit != null && visit.revision == 0)) {
                 // The appointment may have been that of a reminder which is cancelled.
                 expect(id, nowMillis, nowMillis);
             }
         }
         tick(nowMillis);
+    }
+
+    /** A durable entity finds out by its step that an item has gone. A plain one does not. */
+    private void changed(Visit visit, WatchEvent.Change change, long revision) {
+        Target entity = targets.apply(visit.id);
+        Bytes key = change.entry().key();
+        Bytes name = EntityKeys.part(key, entity.pending().size(), key.size());
+        boolean isWithdrawn = change.isDelete() && !entity.isDurable();
+        visit.items.removeIf(item -> (item.isReminder() || isWithdrawn)
+                && !item.keepsAlive()
+                && item.name().equals(name));
+        if (!isWithdrawn) {
+            return;
+        }
+        visit.deletedRevision = revision;
+        if (visit.item != null && !visit.item.keepsAlive() && visit.item.name().equals(name)) {
+            visit.isWithdrawn = true;
+            if (visit.deliveredMillis != 0) {
+                effects.withdraw(visit.id);
+            }
+        }
     }
 
     /** Makes sure that an entity is visited at this time or before, behind those that wait now. */
@@ -237,6 +284,10 @@ public final class Courier {
 
     /** Begins the visits that are due. To be called at {@link #nextMillis}, and now and then. */
     public void tick(long nowMillis) {
+        if (tickedMillis - nowMillis >= STEP_MILLIS) {
+            setBack(tickedMillis - nowMillis, nowMillis);
+        }
+        tickedMillis = nowMillis;
         if (placed.size() >= atOnce) {
             placed.removeIf(visit -> visit.deliveredMillis != 0 && nowMillis - visit.deliveredMillis >= SLOW_MILLIS);
         }
@@ -248,6 +299,21 @@ public final class Courier {
             placed.add(visit);
             effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis));
         }
+    }
+
+    /** The clock was set back. No visit waits longer for that, and each finds out what is due. */
+    private void setBack(long millis, long nowMillis) {
+        startMillis = Math.min(startMillis, nowMillis);
+        for (Appointment each : List.copyOf(agenda)) {
+            cancel(each);
+            long since = each.sinceMillis() == NEVER ? NEVER : Math.min(each.sinceMillis(), nowMillis);
+            appoint(new Appointment(Math.max(nowMillis, each.dueMillis() - millis), each.id(), since, each.pauses()));
+        }
+        for (Visit visit : visits.values()) {
+            visit.nextMillis = Math.min(visit.nextMillis, nowMillis);
+            visit.deliveredMillis = Math.min(visit.deliveredMillis, nowMillis);
+        }
+        kept.values().forEach(alive -> alive.restartMillis -= millis);
     }
 
     /** Returns when the next visit can begin; {@link #NEVER} if none waits, or no place is free. */
@@ -287,10 +353,14 @@ public final class Courier {
     /** Takes what is due for an entity. */
     public void read(String id, EntityQuery.Batch batch, long nowMillis) {
         Visit visit = visitOf(id);
-        visit.revision = batch.revision();
+        if (batch.revision() < visit.deletedRevision) {
+            lookAgain(visit, nowMillis);
+            return;
+        }
+        visit.revision = visit.isPassing ? visit.revision : batch.revision();
         visit.nextMillis = Math.min(visit.nextMillis, batch.nextMillis());
         visit.items.addAll(batch.items());
-        Kept alive = batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
+        Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
         if (alive != null && alive.runs) {
             visit.deliveredMillis = nowMillis;
             effects.keep(id, false);
@@ -300,10 +370,7 @@ public final class Courier {
     }
 
     private void proceed(Visit visit, long nowMillis) {
-        leaveRoom(visit);
-        visit.error = null;
-        visit.trial = Trial.NONE;
-        visit.deliveredMillis = 0;
+        leaveItem(visit);
         Item item = visit.items.poll();
         visit.item = item;
         if (item == null) {
@@ -317,6 +384,16 @@ public final class Courier {
         } else {
             deliver(visit, item, nowMillis);
         }
+    }
+
+    private void leaveItem(Visit visit) {
+        leaveRoom(visit);
+        visit.item = null;
+        visit.error = null;
+        visit.trial = Trial.NONE;
+        visit.deliveredMillis = 0;
+        visit.isWithdrawn = false;
+        visit.lacksRoom = false;
     }
 
     private void leaveRoom(Visit visit) {
@@ -433,6 +510,7 @@ public final class Courier {
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
             case FATAL -> postpone(visit, ending.why(), nowMillis);
             case POSTPONED -> {
+                visit.lacksRoom = ending.loss() != null && ending.loss().reason() == Reason.QUOTA;
                 if (visit.trial == Trial.OPEN) {
                     visit.error = ending.why();
                     closeTrial(visit);
@@ -466,6 +544,8 @@ public final class Courier {
             postpone(visit, "its slot has moved", nowMillis);
         } else if (visit.trial == Trial.CLOSING) {
             postpone(visit, String.valueOf(error), nowMillis);
+        } else if (visit.trial == Trial.OPENING && visit.isWithdrawn) {
+            lookAgain(visit, nowMillis);
         } else if (visit.trial == Trial.OPENING && result.verdict() == EntityCommand.Verdict.DONE) {
             visit.trial = Trial.OPEN;
             visit.item = new Item(item.name(), result.revision(), item.value());
@@ -492,7 +572,14 @@ public final class Courier {
         }
         visit.mustRepeat = true;
         effects.postponed(visit.id, why);
-        proceed(visit, nowMillis);
+        if (visit.lacksRoom && visit.item != null && !visit.item.isReminder()) {
+            int depth = visit.item.value().source().depth();
+            leaveItem(visit);
+            visit.isPassing = true;
+            effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis, depth));
+        } else {
+            proceed(visit, nowMillis);
+        }
     }
 
     private void end(Visit visit, long nowMillis) {

@@ -86,8 +86,6 @@ public final class DurableLife<C> {
     private static final Loss FENCED = Loss.dropped(Reason.NOT_HOLDER, "its slot has moved, and nothing was saved");
     private static final Loss CONTENDED =
             Loss.dropped(Reason.STALE_VERSION, "something else keeps changing its state, and nothing was saved");
-    private static final Ending GONE =
-            new Ending(Ending.Kind.GONE, Loss.dropped(Reason.NOT_KEPT, "it is stored no longer"));
 
     private final Target entity;
     private final Compare guard;
@@ -159,7 +157,7 @@ public final class DurableLife<C> {
         if (verdict == Verdict.FENCED) {
             fenced();
         } else if (verdict == Verdict.GONE) {
-            end(GONE);
+            end(Ending.GONE);
         } else {
             confirmedArrivals = askedArrivals;
             state = verdict == Verdict.STALE ? loaded.state() : state;
@@ -222,7 +220,7 @@ public final class DurableLife<C> {
             }
             case FENCED -> fenced();
             case STALE -> load(Phase.LOADING);
-            case GONE -> end(GONE);
+            case GONE -> end(Ending.GONE);
         }
     }
 

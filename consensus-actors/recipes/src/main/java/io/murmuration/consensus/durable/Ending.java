@@ -29,6 +29,7 @@ public record Ending(Kind kind, @Nullable Loss loss) {
 
     public static final Ending SETTLED = new Ending(Kind.SETTLED, null);
     public static final Ending HANDLED = new Ending(Kind.HANDLED, null);
+    public static final Ending GONE = new Ending(Kind.GONE, Loss.dropped(Reason.NOT_KEPT, "it is stored no longer"));
     public static final Ending FATAL = new Ending(Kind.FATAL, Loss.unknown(Reason.MACHINE, "it has ended its node"));
 
     public static Ending failed(Loss loss) {

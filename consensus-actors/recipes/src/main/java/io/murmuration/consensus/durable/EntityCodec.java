@@ -61,9 +61,13 @@ public final class EntityCodec {
                 load.entity().write(out.u1(LOAD)).guards(List.of(load.guard())).i8(load.knownRevision());
                 optional(out, load.item(), item -> write(out, item));
             } else if (query instanceof EntityQuery.Due due) {
-                due.entity().write(out.u1(DUE)).i8(due.nowMillis());
+                due.entity().write(out.u1(DUE)).i8(due.nowMillis()).i4(due.heldDepth());
             } else if (query instanceof EntityQuery.Agenda agenda) {
-                out.u1(AGENDA).text(agenda.type()).u2(agenda.slot()).text(agenda.after());
+                out.u1(AGENDA)
+                        .text(agenda.type())
+                        .u2(agenda.slot())
+                        .text(agenda.after())
+                        .i8(agenda.nowMillis());
             } else if (query instanceof EntityQuery.Count count) {
                 out.u1(COUNT).text(count.type());
             }
@@ -107,7 +111,7 @@ public final class EntityCodec {
     }
 
     private static void write(Output out, EntityCommand.Send send) {
-        send.message().write(send.to().write(out).text(send.messageId()));
+        send.message().write(send.to().write(out).text(send.messageId())).i8(send.sentMillis());
     }
 
     static EntityCommand readCommand(Input in) {
@@ -128,9 +132,9 @@ public final class EntityCodec {
         int kind = in.u1();
         EntityQuery query = switch (kind) {
             case LOAD -> new EntityQuery.Load(Target.read(in), guard(in), in.i8(), settlement(in));
-            case DUE -> new EntityQuery.Due(Target.read(in), in.i8());
+            case DUE -> new EntityQuery.Due(Target.read(in), in.i8(), in.i4());
             case AGENDA ->
-                new EntityQuery.Agenda(Target.readType(in), in.u2(), Target.readName(in, EntityKeys.ID_BYTES));
+                new EntityQuery.Agenda(Target.readType(in), in.u2(), Target.readName(in, EntityKeys.ID_BYTES), in.i8());
             case COUNT -> new EntityQuery.Count(Target.readType(in));
             default -> throw StoreFormat.unknown("query of entities", kind);
         };
@@ -168,7 +172,8 @@ public final class EntityCodec {
     }
 
     private static EntityCommand.Send send(Input in) {
-        return new EntityCommand.Send(Target.read(in), Target.readName(in, EntityKeys.NAME_BYTES), Payload.read(in));
+        return new EntityCommand.Send(
+                Target.read(in), Target.readName(in, EntityKeys.NAME_BYTES), Payload.read(in), in.i8());
     }
 
     static void writeResult(Output out, Verdict verdict, int count) {

@@ -8,8 +8,9 @@ public sealed interface EntityCommand
      * Stores a message.
      *
      * @param messageId under which only the first message for that entity is stored; empty = none
+     * @param sentMillis by the wall clock of its sender. Reminders that are due later come behind it
      */
-    record Send(Target to, String messageId, Payload message) implements EntityCommand {}
+    record Send(Target to, String messageId, Payload message, long sentMillis) implements EntityCommand {}
 
     /** Deletes the state and the reminders of an entity, wherever it runs. */
     record Delete(String type, String id) implements EntityCommand {}

@@ -28,13 +28,25 @@ public sealed interface EntityQuery {
             long stateRevision,
             @Nullable Bytes state) {}
 
-    /** Reads the first reminders and messages of an entity that are due. */
-    record Due(Target entity, long nowMillis) implements EntityQuery {}
+    /**
+     * Reads the first reminders and messages of an entity that are due.
+     *
+     * @param heldDepth of a message whose effect has no room, to read only the messages that may
+     *     pass it; that visits all before them
+     */
+    record Due(Target entity, long nowMillis, int heldDepth) implements EntityQuery {
+
+        static final int NONE_HELD = -1;
+
+        public Due(Target entity, long nowMillis) {
+            this(entity, nowMillis, NONE_HELD);
+        }
+    }
 
     /**
      * The answer to {@link Due}.
      *
-     * @param items reminders, the earliest first, and then messages in their order
+     * @param items in the order of their delivery
      * @param nextMillis when the first of the others is due; {@link Courier#NEVER} if there is none
      */
     record Batch(long revision, List<Item> items, long nextMillis) {}
@@ -44,7 +56,7 @@ public sealed interface EntityQuery {
      *
      * @param after the last id of the page before; empty for the first page
      */
-    record Agenda(String type, int slot, String after) implements EntityQuery {}
+    record Agenda(String type, int slot, String after, long nowMillis) implements EntityQuery {}
 
     /** The answer to {@link Agenda}; its last page is empty. */
     record Page(long revision, List<Appointment> appointments) {}

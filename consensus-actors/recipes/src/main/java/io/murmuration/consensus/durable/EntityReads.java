@@ -8,16 +8,19 @@ import io.murmuration.consensus.command.RequiredRights;
 import io.murmuration.consensus.command.StoreQuery;
 import io.murmuration.consensus.durable.EntityCommand.Verdict;
 import io.murmuration.consensus.machine.KeyStore;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Answers each {@link EntityQuery} from the keys. */
 final class EntityReads {
 
-    /** A batch has so many reminders at most, and as many messages. */
+    /** A batch has so many messages at most. */
     static final int BATCH = 16;
 
     /** A page ends with the entity at which so many keys were visited. */
@@ -40,7 +43,7 @@ final class EntityReads {
                             .read(EntityTable.all(load.entity().type())),
                     out -> EntityCodec.writeLoaded(out, load(load)));
         } else if (query instanceof EntityQuery.Due due) {
-            return reading(due.entity().type(), out -> due(due, out));
+            return reading(due.entity().type(), out -> due(due).write(out));
         } else if (query instanceof EntityQuery.Agenda agenda) {
             return reading(agenda.type(), out -> EntityCodec.writePage(out, page(agenda)));
         }
@@ -62,21 +65,49 @@ final class EntityReads {
                 : new EntityQuery.Loaded(Verdict.STALE, revision, state == null ? null : state.value());
     }
 
-    private void due(EntityQuery.Due due, Output out) {
+    private Collected due(EntityQuery.Due due) {
         Bytes prefix = due.entity().pending();
-        List<Item> reminders = new ArrayList<>();
-        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> reminders.add(item(prefix, entry)));
-        reminders.sort(Comparator.comparingLong(item -> item.value().dueMillis()));
         Collected batch = new Collected(due.nowMillis());
-        for (Item reminder : reminders) {
-            if (!batch.add(reminder)) {
-                break;
-            }
+        if (due.heldDepth() == EntityQuery.Due.NONE_HELD) {
+            collectInOrder(prefix, batch);
+        } else {
+            collectDeeper(prefix, due.heldDepth(), batch);
         }
-        batch.taken = 0;
-        batch.bytes = 0;
-        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> batch.add(item(prefix, entry)));
-        EntityCodec.writeBatch(out, batch.items, batch.nextMillis);
+        return batch;
+    }
+
+    /** A reminder comes behind the messages that were stored before it was due. */
+    private void collectInOrder(Bytes prefix, Collected batch) {
+        List<Item> sorted = new ArrayList<>();
+        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> sorted.add(item(prefix, entry)));
+        sorted.sort(Comparator.comparingLong(batch::dueMillis));
+        ArrayDeque<Item> reminders = new ArrayDeque<>(sorted);
+        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> {
+            Item message = item(prefix, entry);
+            long sentMillis = message.value().source().sentMillis();
+            while (!reminders.isEmpty() && batch.dueMillis(reminders.element()) <= sentMillis) {
+                batch.addReminder(reminders.remove());
+            }
+            boolean isAdded = batch.addMessage(message);
+            if (!isAdded) {
+                reminders.clear();
+            }
+            return isAdded;
+        });
+        reminders.forEach(batch::addReminder);
+    }
+
+    /** No message passes one of its own sender. */
+    private void collectDeeper(Bytes prefix, int heldDepth, Collected batch) {
+        Set<Long> held = new TreeSet<>();
+        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> {
+            Pending.Source source = Pending.Source.of(entry.value());
+            if (source.depth() > heldDepth && !held.contains(source.sender())) {
+                return batch.addMessage(item(prefix, entry));
+            }
+            held.add(source.sender());
+            return true;
+        });
     }
 
     private static Item item(Bytes prefix, KeyValue entry) {
@@ -88,26 +119,45 @@ final class EntityReads {
 
         private static final int BYTES = 256 << 10;
 
-        final List<Item> items = new ArrayList<>();
-        final long nowMillis;
-        long nextMillis = Courier.NEVER;
-        int taken;
-        long bytes;
+        private final List<Item> items = new ArrayList<>();
+        private final long nowMillis;
+        private long nextMillis = Courier.NEVER;
+        private int messages;
+        private long messageBytes;
+        private long reminderBytes;
 
         Collected(long nowMillis) {
             this.nowMillis = nowMillis;
         }
 
-        /** Returns false for the first item that has to wait. */
-        boolean add(Item item) {
-            long due = item.value().dueMillis();
-            if (due > nowMillis || taken == BATCH || bytes >= BYTES) {
+        long dueMillis(Item item) {
+            return item.value().dueMillis(nowMillis);
+        }
+
+        void addReminder(Item item) {
+            if (add(item, reminderBytes < BYTES)) {
+                reminderBytes += item.value().message().bytes().size();
+            }
+        }
+
+        /** Returns false if it has to wait. */
+        boolean addMessage(Item item) {
+            boolean fits = messages++ < BATCH && messageBytes < BYTES;
+            messageBytes += item.value().message().bytes().size();
+            return add(item, fits);
+        }
+
+        private boolean add(Item item, boolean fits) {
+            long due = dueMillis(item);
+            if (due > nowMillis || !fits) {
                 nextMillis = Math.min(nextMillis, due);
                 return false;
             }
-            taken++;
-            bytes += item.value().message().bytes().size();
             return items.add(item);
+        }
+
+        void write(Output out) {
+            EntityCodec.writeBatch(out, items, nextMillis);
         }
     }
 
@@ -121,9 +171,9 @@ final class EntityReads {
             String id = type.idOfPending(first.key());
             Bytes prefix = type.pending(agenda.slot(), id);
             // The first key is the oldest message, if there is one.
-            long due = Pending.decode(first.value()).dueMillis();
+            long due = Pending.decode(first.value()).dueMillis(agenda.nowMillis());
             for (KeyValue reminder : keys.all(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)))) {
-                due = Math.min(due, Pending.decode(reminder.value()).dueMillis());
+                due = Math.min(due, Pending.decode(reminder.value()).dueMillis(agenda.nowMillis()));
                 visited++;
             }
             visited++;

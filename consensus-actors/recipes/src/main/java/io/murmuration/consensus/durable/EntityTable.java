@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies each {@link EntityCommand} to the keys. It first collects the changes, so that a command
  * which is refused changes nothing, and the leader can ask how much a command would add.
+ *
+ * <p>The quota of a type admits new work, and does not hold up the effect of a stored reminder or
+ * message. In a full store, such an effect may use the more of {@link Reserve#WORK}, the more
+ * effects have led to it: 1/2, 2/3, 3/4 and so on. So the steps that begin work cannot take the
+ * room of those that finish it.
  */
 public final class EntityTable {
 
@@ -51,12 +56,6 @@ public final class EntityTable {
 
     /** A type without a quota of its own gets one part in so many of the store's. */
     private static final int QUOTA_PART = 4;
-
-    /**
-     * The effect of a stored message may exceed a quota by one part in so many, or a backlog could
-     * block itself.
-     */
-    private static final int WORK_PART = 8;
 
     private final Host host;
     private final KeyStore keys;
@@ -199,9 +198,10 @@ public final class EntityTable {
                 // The former values stay in the heap for some time, so these go one at a time.
                 return Growth.of(changes.putBytes, Reserve.EXCHANGE);
             }
-            // A backlog frees its space only if its effects have room first.
-            boolean settles = command instanceof Step step && step.settlement() != null;
-            return Growth.of(bytes, settles || changes.isHousekeeping ? Reserve.WORK : Reserve.NONE);
+            if (changes.isHousekeeping) {
+                return Growth.of(bytes, Reserve.WORK);
+            }
+            return changes.settles ? new Growth(bytes, Reserve.WORK, 0, changes.depth + 2) : Growth.of(bytes);
         }
 
         @Override
@@ -254,8 +254,13 @@ public final class EntityTable {
         /** Whether it moves a message out of the way, or back. No quota holds that up. */
         private boolean isHousekeeping;
 
-        /** Whether it handles a stored message, and leaves no more bytes than that has had. */
-        private boolean passesOn;
+        /** Whether it is the effect of a stored reminder or message, and the depth of that. */
+        private boolean settles;
+
+        private int depth;
+
+        /** Of the reminders and messages that it stores. */
+        private Pending.Source source = Pending.Source.NONE;
 
         Changes(long logNanos) {
             this.logNanos = logNanos;
@@ -265,7 +270,7 @@ public final class EntityTable {
             if (command instanceof Step step) {
                 plan(step);
             } else if (command instanceof EntityCommand.Send send) {
-                send(send, quotaOf(send.to()));
+                send(send);
             } else if (command instanceof EntityCommand.Delete delete) {
                 delete(stored(delete.type(), delete.id()));
                 count = values.size();
@@ -295,10 +300,13 @@ public final class EntityTable {
             Target entity = step.entity();
             EntityKeys type = entity.keys();
             Step.Change change = step.change();
-            limit(type, limitOf(entity, step));
+            limit(type, quotaOf(entity));
             if (step.settlement() != null) {
+                settles = true;
                 settle(entity, step.settlement());
             }
+            long sender = type.state(entity.id()).fingerprint() | 1;
+            source = new Pending.Source(sender, Math.min(depth + 1, Pending.Source.DEEPEST), 0);
             if (change.deletes()) {
                 delete(entity);
             }
@@ -308,29 +316,33 @@ public final class EntityTable {
             if (!change.reminders().isEmpty()) {
                 remind(entity, change.reminders());
             }
-            change.sends().forEach(send -> send(send, limitOf(send.to(), step)));
-            // Two full types that answer each other must not wait for each other.
-            passesOn = step.settlement() != null && heapBytes <= 0;
+            change.sends().forEach(this::send);
         }
 
         private void settle(Target entity, Step.Settlement settlement) {
             EntityKeys type = entity.keys();
             Bytes key = entity.pending().concat(settlement.name());
-            KeyValue entry = settlement.next() == null && settlement.error() == null ? null : keys.get(key);
+            KeyValue entry = keys.get(key);
             set(type, key, null);
             if (entry == null) {
                 return;
             }
-            Pending old = Pending.decode(entry.value());
+            depth = Pending.Source.of(entry.value()).depth();
             if (settlement.next() != null) {
-                set(type, key, new Pending(settlement.next(), old.repetition(), "", old.message()).encode());
+                set(
+                        type,
+                        key,
+                        Pending.decode(entry.value())
+                                .with(settlement.next(), "")
+                                .encode());
             } else if (settlement.error() != null) {
+                Pending old = Pending.decode(entry.value());
                 isHousekeeping = true;
                 if (settlement.name().startsWith(EntityKeys.REMINDER)) {
                     // It keeps its name, so that it can still be cancelled or replaced.
                     set(type, key, old.resting().encode());
                 }
-                Bytes dead = new Pending(old.progress(), old.repetition(), settlement.error(), old.message()).encode();
+                Bytes dead = old.with(old.progress(), settlement.error()).encode();
                 add(type, number -> type.dead(number).concat(Bytes.of(entity.id())), dead);
             }
         }
@@ -354,7 +366,7 @@ public final class EntityTable {
                 set(
                         entity.keys(),
                         prefix.concat(EntityKeys.reminder(reminder.name())),
-                        value == null ? null : value.encode());
+                        value == null ? null : value.from(source).encode());
             }
             KeyRange range = remindersOf(entity);
             long after = keys.count(range);
@@ -369,10 +381,10 @@ public final class EntityTable {
             }
         }
 
-        private void send(EntityCommand.Send send, long limitBytes) {
+        private void send(EntityCommand.Send send) {
             Target to = send.to();
             EntityKeys type = to.keys();
-            limit(type, limitBytes);
+            limit(type, quotaOf(to));
             if (!send.messageId().isEmpty()) {
                 Bytes seen = type.seen(to.id(), send.messageId());
                 KeyValue former = keys.get(seen);
@@ -383,7 +395,7 @@ public final class EntityTable {
                 add(type, number -> type.expiry(logNanos + ID_NANOS, number), seen);
                 withIds.add(type);
             }
-            addMessage(to, send.message());
+            addMessage(to, send.message(), send.sentMillis());
         }
 
         /** Something is stored in a slot of this type. */
@@ -399,13 +411,15 @@ public final class EntityTable {
             }
         }
 
-        private void addMessage(Target to, Payload message) {
+        private void addMessage(Target to, Payload message, long sentMillis) {
             useSlots(to);
             Bytes prefix = to.pending();
             add(
                     to.keys(),
                     number -> prefix.concat(EntityKeys.message(number)),
-                    Pending.of(message).encode());
+                    Pending.of(message)
+                            .from(new Pending.Source(source.sender(), source.depth(), sentMillis))
+                            .encode());
         }
 
         private void moveDead(EntityCommand.MoveDead move) {
@@ -428,7 +442,7 @@ public final class EntityTable {
                 if (item.isOfReminder()) {
                     wake(to, item, move.retries());
                 } else if (move.retries()) {
-                    addMessage(to, item.message());
+                    addMessage(to, item.message(), item.source().sentMillis());
                 }
             }
             count = found.size();
@@ -437,7 +451,7 @@ public final class EntityTable {
         /** Makes a reminder that was set aside due, or deletes it, if it has rested since. */
         private void wake(Target entity, Pending dead, boolean retries) {
             Bytes resting = dead.resting().encode();
-            Pending due = Pending.at(dead.progress().tickMillis(), dead.repetition(), dead.message());
+            Pending due = dead.with(Pending.Progress.at(dead.progress().tickMillis()), "");
             keys.all(remindersOf(entity)).stream()
                     .filter(reminder -> reminder.value().equals(resting) && !values.containsKey(reminder.key()))
                     .findFirst()
@@ -446,11 +460,6 @@ public final class EntityTable {
 
         private long quotaOf(Target entity) {
             return entity.quotaBytes() == 0 ? host.quotaBytes() / QUOTA_PART : entity.quotaBytes();
-        }
-
-        private long limitOf(Target entity, Step step) {
-            long quota = quotaOf(entity);
-            return step.settlement() == null ? quota : quota + Math.min(quota / WORK_PART, Long.MAX_VALUE - quota);
         }
 
         private Share shareOf(EntityKeys type) {
@@ -517,14 +526,13 @@ public final class EntityTable {
 
         private boolean exceeds(EntityKeys type, Share share) {
             return !isHousekeeping
-                    && !passesOn
+                    && (!settles || share.writtenBytes > share.limitBytes)
                     && share.addedBytes > 0
                     && host.bytesOf(type.prefix()) + share.addedBytes > share.limitBytes;
         }
 
         private CoordinationException full(EntityKeys type, Share share) {
             if (share.writtenBytes > share.limitBytes) {
-                // A stored message would wait for room for ever, and all behind it.
                 return CoordinationException.refused(
                         Reason.TOO_LARGE,
                         share.writtenBytes + " bytes are more than the whole quota of the entities '" + type.type()

@@ -18,6 +18,8 @@ public record Item(Bytes name, long revision, Pending value) {
 
     private static final long FIRST_PAUSE_MILLIS = 1_000;
 
+    static final long LONGEST_PAUSE_MILLIS = FIRST_PAUSE_MILLIS << (MAX_FAILURES - 2);
+
     public boolean isReminder() {
         return name.startsWith(EntityKeys.REMINDER);
     }
@@ -28,9 +30,10 @@ public record Item(Bytes name, long revision, Pending value) {
 
     /** Names it for messages. */
     public String describe() {
+        String manifest = value.message().manifest();
         return isReminder()
                 ? "reminder '" + EntityKeys.part(name, 1, name.size()).utf8() + "'"
-                : "message " + value.message().manifest();
+                : manifest.isEmpty() ? "a message" : "message " + manifest;
     }
 
     /** Returns whether its tick has passed before its slot started, and is to be left out. */
@@ -50,7 +53,10 @@ public record Item(Bytes name, long revision, Pending value) {
         long tick = value.progress().tickMillis();
         long period = repetition.periodMillis();
         long missed = repetition.missed() == MissedTicks.ALL ? 0 : Math.max(0, nowMillis - tick) / period;
-        return new Step.Settlement(name, revision, Pending.Progress.at(tick + (missed + 1) * period), null);
+        // A tick that is far ahead stays: this clock may be the wrong one, and would leave a gap
+        // whose ticks all count as missed.
+        long next = tick - nowMillis > period ? tick : tick + (missed + 1) * period;
+        return with(new Pending.Progress(next - nowMillis > period ? nowMillis + period : next, next, 0));
     }
 
     /**

@@ -70,6 +70,11 @@ class CourierTest implements Courier.Effects {
     public void read(EntityQuery.Due query) {}
 
     @Override
+    public void withdraw(String id) {
+        throw new IllegalStateException(id + " is durable");
+    }
+
+    @Override
     public void keep(String id, boolean isKept) {}
 
     @Override

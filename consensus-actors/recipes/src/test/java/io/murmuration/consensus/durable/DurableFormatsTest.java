@@ -20,8 +20,12 @@ class DurableFormatsTest {
 
     private static final Target ZOE = new Target("cart", 30, 4_096, "Zoë");
     private static final Payload MESSAGE = new Payload(33, "Add", "traceparent:x", Bytes.of("{}"));
-    private static final Pending REPEATED =
-            new Pending(new Pending.Progress(7, 5, 2), new Pending.Repetition(1_000, MissedTicks.SKIP), "why", MESSAGE);
+    private static final Pending REPEATED = new Pending(
+            new Pending.Source(3, 4, 6),
+            new Pending.Progress(7, 5, 2),
+            new Pending.Repetition(1_000, MissedTicks.SKIP),
+            "why",
+            MESSAGE);
 
     @Test
     void theKeysStay() {
@@ -52,7 +56,7 @@ class DurableFormatsTest {
         Map.of("message", Pending.of(MESSAGE), "repeated reminder", REPEATED, "keep alive", Pending.KEEP_ALIVE)
                 .forEach((name, value) -> formats.format(
                         name, value, each -> each.encode().toArray(), bytes -> Pending.decode(Bytes.wrap(bytes))));
-        EntityCommand.Send send = new EntityCommand.Send(ZOE, "first", MESSAGE);
+        EntityCommand.Send send = new EntityCommand.Send(ZOE, "first", MESSAGE, 4);
         Compare guard = Compare.leads("_slot/cart/7", 9);
         Step.Change change = new Step.Change(
                 true,

@@ -132,6 +132,11 @@ class TrialsTest {
         }
 
         @Override
+        public void withdraw(String id) {
+            throw new IllegalStateException(id + " is durable");
+        }
+
+        @Override
         public void keep(String id, boolean isKept) {}
 
         @Override

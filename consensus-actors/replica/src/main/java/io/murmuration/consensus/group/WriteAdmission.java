@@ -229,35 +229,37 @@ final class WriteAdmission {
             look(); // before the first tick of this leader
         }
         long state = footprint().takenBytes() + pending + growth.bytes();
-        if (isWithin(state, Reserve.NONE)) {
+        if (isWithin(state, Growth.NONE)) {
             // The replicated quota may be that of a voter which this leader has not heard.
             usesReserve |= !isSure && growth.reserve() != Reserve.NONE;
             return true;
         }
-        boolean fits = growth.reserve() != Reserve.NONE && hasReserve(growth.reserve(), growth.bytes(), state);
+        boolean fits = growth.reserve() != Reserve.NONE && hasReserve(growth, state);
         usesReserve |= fits;
         return fits;
     }
 
     /** @param state its size with this growth and all that is pending */
-    private boolean hasReserve(Reserve reserve, long growth, long state) {
+    private boolean hasReserve(Growth most, long state) {
+        Reserve reserve = most.reserve();
+        long growth = most.bytes();
         long uncovered = state - coveredBytes();
         return switch (reserve) {
             // Only the heap limits these four, whatever quota is configured.
             case LOCKS -> state + keptBytes() <= heldBytes || hasOwnRoom(reserve, growth);
             case ELECTIONS, SESSIONS, LEASES -> uncovered + keptBytes() <= heldBytes || hasOwnRoom(reserve, growth);
             // Its deletions are known only for the state that is applied.
-            case EXCHANGE -> isWithin(uncovered, reserve) || reserves.bytesOf(reserve) == 0;
+            case EXCHANGE -> isWithin(uncovered, most) || reserves.bytesOf(reserve) == 0;
             // A key that loses its lease leaves the reserve, and stays in the state.
-            case LEASED_KEYS -> isWithin(uncovered, reserve) || (!isOverfull() && hasOwnRoom(reserve, growth));
-            default -> isWithin(uncovered, reserve) || hasOwnRoom(reserve, growth);
+            case LEASED_KEYS -> isWithin(uncovered, most) || (!isOverfull() && hasOwnRoom(reserve, growth));
+            default -> isWithin(uncovered, most) || hasOwnRoom(reserve, growth);
         };
     }
 
     /** Says whether a state of this size leaves that part of the margin which is for others. */
-    private boolean isWithin(long state, Reserve reserve) {
-        return state + keptBytes() <= limit(heldBytes, reserve)
-                && state + beyondHeapBytes() <= limit(footprint().quotaBytes(heldBytes), reserve);
+    private boolean isWithin(long state, Growth growth) {
+        return state + keptBytes() <= limit(heldBytes, growth)
+                && state + beyondHeapBytes() <= limit(footprint().quotaBytes(heldBytes), growth);
     }
 
     /** Returns by how much the quota counts more than the state takes in the heap. */
@@ -265,9 +267,9 @@ final class WriteAdmission {
         return takenBytes() - footprint().takenBytes();
     }
 
-    private static long limit(long bytes, Reserve reserve) {
+    private static long limit(long bytes, Growth growth) {
         long margin = bytes / HeapEstimate.MARGIN_PART;
-        return bytes - margin + reserve.sharedBytes(margin);
+        return bytes - margin + growth.sharedBytes(margin);
     }
 
     private boolean hasOwnRoom(Reserve reserve, long growth) {
@@ -313,7 +315,7 @@ final class WriteAdmission {
         }
         return quota == Long.MAX_VALUE
                 ? 0
-                : Math.min(limit(held, Reserve.NONE) + beyondHeapBytes(), limit(quota, Reserve.NONE) + keptBytes());
+                : Math.min(limit(held, Growth.NONE) + beyondHeapBytes(), limit(quota, Growth.NONE) + keptBytes());
     }
 
     /**

@@ -7,8 +7,9 @@ package io.murmuration.consensus.machine;
  * @param reserve that the command may use if the state is full
  * @param answerBytes that the response keeps in use: those of the values in it, except values that
  *     the command deletes
+ * @param sparedPart the command leaves one part in so many of its reserve to others; 0 = nothing
  */
-public record Growth(long bytes, Reserve reserve, long answerBytes) {
+public record Growth(long bytes, Reserve reserve, long answerBytes, int sparedPart) {
 
     public static final Growth NONE = new Growth(0, Reserve.NONE, 0);
 
@@ -23,6 +24,16 @@ public record Growth(long bytes, Reserve reserve, long answerBytes) {
 
     public Growth {
         bytes = Math.max(0, bytes);
+    }
+
+    public Growth(long bytes, Reserve reserve, long answerBytes) {
+        this(bytes, reserve, answerBytes, 0);
+    }
+
+    /** Returns how much of the shared margin may be in use after the command. */
+    public long sharedBytes(long marginBytes) {
+        long shared = reserve.sharedBytes(marginBytes);
+        return sparedPart == 0 ? shared : shared - shared / sparedPart;
     }
 
     public static Growth of(long bytes) {

@@ -20,6 +20,7 @@ import io.murmuration.consensus.machine.Applied;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** The commands of entities, at the store itself. */
@@ -45,7 +46,7 @@ class StoreEntitiesTest {
     void anIdCountsForAnHourAndThenAnew() {
         List<Long> stored = new ArrayList<>();
         for (long nanos : new long[] {0, HOUR - 1, HOUR, HOUR + 1, 2 * HOUR - 1, 2 * HOUR}) {
-            apply(nanos, new EntityCommand.Send(new Target("cart", 1, 0, "ann"), "nightly", MESSAGE));
+            apply(nanos, new EntityCommand.Send(new Target("cart", 1, 0, "ann"), "nightly", MESSAGE, 0));
             stored.add(pending("cart"));
         }
 
@@ -55,9 +56,11 @@ class StoreEntitiesTest {
     @Test
     void expiredIdsGoWithoutAnotherCommandAlsoAfterARestore() {
         for (int i = 0; i < 2_500; i++) {
-            apply(i, new EntityCommand.Send(new Target(i % 2 == 0 ? "cart" : "cart2", 1, 0, "ann"), "" + i, MESSAGE));
+            apply(
+                    i,
+                    new EntityCommand.Send(new Target(i % 2 == 0 ? "cart" : "cart2", 1, 0, "ann"), "" + i, MESSAGE, 0));
         }
-        apply(HOUR, new EntityCommand.Send(new Target("cart", 1, 0, "ann"), "0", MESSAGE));
+        apply(HOUR, new EntityCommand.Send(new Target("cart", 1, 0, "ann"), "0", MESSAGE, 0));
         Store restored = Stores.fresh();
         restored.restore(store.freeze());
 
@@ -80,19 +83,67 @@ class StoreEntitiesTest {
                 + store.recipeKeys().count(KeyRange.prefix(Bytes.of("/_entities/cart2#i/")));
     }
 
+    private Compare leads() {
+        Grant grant = LockMessages.decode(Stores.apply(
+                store, LockMessages.encode(Acquire.candidate("slot", 0, Bytes.EMPTY, 1, Bytes.of("node")))));
+        return Compare.leads("slot", grant.token());
+    }
+
+    private List<Item> read(EntityQuery.Due due) {
+        return EntityCodec.decodeBatch(store.query(ByteBuffer.wrap(EntityCodec.encode(due))))
+                .items();
+    }
+
+    private static EntityCommand.Send send(Target to, String text) {
+        return new EntityCommand.Send(to, "", new Payload(1, text, "", Bytes.EMPTY), 0);
+    }
+
+    @Test
+    void aDeeperMessagePassesOnlyThoseOfOtherSenders() {
+        Compare guard = leads();
+        Target desk = new Target("cart", 1, 0, "desk");
+        BiConsumer<Target, Step.Settlement> answers = (from, of) -> apply(
+                0,
+                new Step(
+                        from,
+                        guard,
+                        0,
+                        of,
+                        new Step.Change(
+                                false, null, List.of(), List.of(send(desk, from.id() + (of == null ? 1 : 2))))));
+        Target ann = new Target("cart", 1, 0, "ann");
+        Target bob = new Target("cart", 1, 0, "bob");
+        apply(0, send(desk, "outside"));
+        answers.accept(ann, null);
+        apply(
+                0,
+                new Step(
+                        desk,
+                        guard,
+                        0,
+                        null,
+                        new Step.Change(false, null, List.of(), List.of(send(ann, ""), send(bob, "")))));
+        for (Target each : List.of(ann, bob)) {
+            Item item = read(new EntityQuery.Due(each, 1)).get(0);
+            answers.accept(each, new Step.Settlement(item.name(), item.revision(), null, null));
+        }
+
+        assertThat(read(new EntityQuery.Due(desk, 1, 0)))
+                .extracting(Item::describe)
+                .containsExactly("message ann1", "message ann2", "message bob2");
+        assertThat(read(new EntityQuery.Due(desk, 1, 1)))
+                .extracting(Item::describe)
+                .containsExactly("message bob2");
+    }
+
     @Test
     void aMessageIsPassedOnToATypeThatIsFull() {
         Target from = new Target("left", 1, 0, "ann");
-        EntityCommand.Send next = new EntityCommand.Send(new Target("full", 1, 400, "bob"), "", MESSAGE);
-        Grant grant = LockMessages.decode(Stores.apply(
-                store, LockMessages.encode(Acquire.candidate("slot", 0, Bytes.EMPTY, 1, Bytes.of("node")))));
-        Compare guard = Compare.leads("slot", grant.token());
-        apply(0, new EntityCommand.Send(from, "", MESSAGE));
-        apply(0, new EntityCommand.Send(new Target("full", 1, 0, "eve"), "", MESSAGE));
-        Item item = EntityCodec.decodeBatch(
-                        store.query(ByteBuffer.wrap(EntityCodec.encode(new EntityQuery.Due(from, 1)))))
-                .items()
-                .get(0);
+        EntityCommand.Send next = new EntityCommand.Send(new Target("full", 1, 400, "bob"), "", MESSAGE, 0);
+        Compare guard = leads();
+        apply(0, new EntityCommand.Send(from, "", MESSAGE, 0));
+        apply(0, new EntityCommand.Send(new Target("full", 1, 0, "eve"), "", MESSAGE, 0));
+        Item item = read(new EntityQuery.Due(from, 1)).get(0);
         Step.Change change = new Step.Change(false, null, List.of(), List.of(next));
 
         assertThat(Stores.refused(() -> apply(0, new Step(from, guard, 0, null, change)))

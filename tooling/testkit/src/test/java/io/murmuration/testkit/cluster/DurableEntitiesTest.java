@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.typed.javadsl.Behaviors;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Effect;
+import io.murmuration.consensus.Entities;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.EntityCodec;
 import io.murmuration.consensus.durable.EntityCommand;
+import io.murmuration.membership.member.Tags;
 import io.murmuration.testkit.cluster.Notebooks.Note;
 import io.murmuration.testkit.cluster.Notebooks.Notes;
 import io.murmuration.testkit.junit.MurmurationTest;
@@ -26,11 +33,15 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The states and stored messages of durable entities. */
 @Tag("cluster")
 @MurmurationTest(nodes = 3)
 class DurableEntitiesTest {
+
+    private static final String SMALL = "murmuration.consensus.store.quota = 1 MiB";
 
     private Cluster cluster;
     private Notebooks books;
@@ -182,29 +193,106 @@ class DurableEntitiesTest {
     }
 
     @Test
-    void aQuotaRefusesGrowthAndDelaysMessagesWithoutFailingThem() {
+    void aQuotaRefusesNewWorkAndNotTheEffectOfAStoredMessage() {
         books.options = type -> type.withQuota(10_000);
         books.startAll().save("ann", "a".repeat(6_000));
 
         isRefused(() -> books.save("bob", "b".repeat(5_000)), Reason.QUOTA, "withQuota");
         isRefused(() -> cluster.await(books.entity("bob").send(new Note("b".repeat(5_000)))), Reason.QUOTA, "10000");
         books.run("ann", notes -> Effect.save(new Notes(List.of("A".repeat(6_000)))));
-        cluster.await(books.entity("bob").send(new Notebooks.Grow(4_000)));
+        cluster.await(books.entity("bob").send(new Notebooks.Grow(8_000)));
         pass(1);
-        assertThat(books.read("bob"))
-                .as("a backlog may exceed the quota a little")
-                .hasSize(4_000);
-        books.run("bob", notes -> Effect.delete());
-        cluster.await(books.entity("bob").send(new Notebooks.Grow(6_000)));
-        pass(60);
-        assertThat(books.read("bob")).isEmpty();
-        assertThat(books.at(books.places.get("bob")).stats().late()).isGreaterThan(Duration.ofSeconds(50));
 
-        books.run("ann", notes -> Effect.delete());
+        assertThat(books.read("bob")).hasSize(8_000);
+        isRefused(() -> cluster.await(books.entity("eve").send(new Note("e"))), Reason.QUOTA, "10000");
+    }
+
+    /** Stores a message for whose effect the store has no room, until the key "big" is deleted. */
+    private void sendWithoutRoom() {
+        cluster.await(cluster.leader().coordination().kv().put("big", "x".repeat(900_000)));
+        cluster.await(books.startAll().entity("ann").send(new Notebooks.Grow(150_000)));
+    }
+
+    @Test
+    @MurmurationTest(nodes = 1, config = SMALL)
+    void aFullStoreDelaysAMessageAndLaterRemindersWithoutFailingThem() {
+        sendWithoutRoom();
+        books.run("ann", notes -> Effect.none().remind("r", Duration.ofSeconds(1), new Note("fired")));
+        pass(60);
+        assertThat(books.read("ann")).isEmpty();
+        assertThat(books.at(books.places.get("ann")).stats().late()).isGreaterThan(Duration.ofSeconds(50));
+
+        cluster.await(cluster.leader().coordination().kv().delete("big"));
         pass(20);
 
-        assertThat(books.read("bob")).hasSize(6_000);
+        assertThat(books.read("ann")).hasSize(150_006).endsWith("x fired");
         assertThat(books.events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    /** An order keeps a kilobyte until the stock has answered, and the answer is the longest. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_000})
+    @MurmurationTest(nodes = 1, config = SMALL)
+    void sagasEndInAFullStoreAlthoughTheirFirstStepsDoNotAllFit(int desks) {
+        Coordination node = cluster.node(1).coordination();
+        List<Entities<String>> types = new ArrayList<>();
+        types.add(node.entities(EntityType.durable(
+                "desk", String.class, 2, String.class, () -> "", (desk, open, text) -> {
+                    if (text.equals("place")) {
+                        return Effect.save(open + "x".repeat(1_000))
+                                .send(types.get(1).entity("books"), desk.id());
+                    }
+                    return open.length() == 1_000 ? Effect.delete() : Effect.save(open.substring(1_000));
+                })));
+        types.add(node.entities(EntityType.durable(
+                        "stock",
+                        String.class,
+                        1,
+                        Long.class,
+                        () -> 0L,
+                        (stock, sold, desk) ->
+                                Effect.save(sold + 1).send(types.get(0).entity(desk), "reserved".repeat(300)))
+                .withTag("stock", "yes")));
+        pass(3);
+        cluster.await(cluster.node(1).membership().updateTags(Tags.none().with("drained", "true")));
+        pass(10);
+        IntStream.range(0, 100)
+                .forEach(i -> types.get(0).entity("d" + i % desks).send("place"));
+        pass(1);
+        assertThat(keys("/_entities/desk#q")).isEqualTo(100);
+        fillTheStore();
+
+        cluster.await(cluster.node(1).membership().updateTags(Tags.none()));
+        pass(10);
+        cluster.await(cluster.node(1).membership().updateTags(Tags.none().with("stock", "yes")));
+        pass(90);
+
+        assertThat(keys("/_entities/desk#q") + keys("/_entities/desk#s") + keys("/_entities/stock#q"))
+                .isZero();
+    }
+
+    private long keys(String prefix) {
+        Op.Range range = Op.Range.of(KeyRange.prefix(Bytes.of(prefix)));
+        return cluster.await(cluster.node(1).coordination().kv().find(range, ReadMode.LINEARIZABLE))
+                .count();
+    }
+
+    @Test
+    @MurmurationTest(nodes = 1, config = SMALL)
+    void anEntityIsKeptAliveOnceTheStoreHasRoomForThat() {
+        books.startAll().save("ann", "one");
+        fillTheStore();
+        cluster.await(books.ask(cluster.node(1), "ann", (entity, notes) -> {
+            entity.keepAlive();
+            return Effect.none();
+        }));
+        pass(10);
+        assertThat(keys("/_entities/notes#q")).isZero();
+
+        cluster.await(cluster.node(1).coordination().kv().delete("data/0"));
+        pass(150);
+
+        assertThat(books.at(cluster.node(1)).stats().active()).isEqualTo(1);
     }
 
     @Test
@@ -221,10 +309,9 @@ class DurableEntitiesTest {
     }
 
     @Test
+    @MurmurationTest(nodes = 1, config = SMALL)
     void anOperatorSkipsAMessageThatWaits() {
-        books.options = type -> type.withQuota(10_000);
-        books.startAll().save("bob", "b".repeat(6_000));
-        books.entity("ann").send(new Notebooks.Grow(6_000));
+        sendWithoutRoom();
         books.entity("ann").send(new Note("good"));
         pass(60);
 
@@ -236,10 +323,9 @@ class DurableEntitiesTest {
     }
 
     @Test
+    @MurmurationTest(nodes = 3, config = SMALL)
     void aMessageThatWaitsThroughManyMovesHasNotFailed() {
-        books.options = type -> type.withQuota(10_000);
-        books.startAll().save("bob", "b".repeat(6_000));
-        books.entity("ann").send(new Notebooks.Grow(6_000));
+        sendWithoutRoom();
         for (int i = 0; i < 7; i++) {
             pass(5);
             Node node = books.places.get("ann");
@@ -249,10 +335,10 @@ class DurableEntitiesTest {
             books.startAll();
         }
 
-        books.run("bob", notes -> Effect.delete());
+        cluster.await(cluster.leader().coordination().kv().delete("big"));
         pass(20);
 
-        assertThat(books.read("ann")).hasSize(6_000);
+        assertThat(books.read("ann")).hasSize(150_000);
     }
 
     @Test
@@ -323,7 +409,7 @@ class DurableEntitiesTest {
     }
 
     @Test
-    @MurmurationTest(nodes = 1, config = "murmuration.consensus.store.quota = 1 MiB")
+    @MurmurationTest(nodes = 1, config = SMALL)
     void effectsThatAddNoBytesWorkInAFullStore() {
         books.startAll().save("ann", "before");
         books.save("bob", "one");
@@ -340,7 +426,7 @@ class DurableEntitiesTest {
     }
 
     @Test
-    @MurmurationTest(nodes = 1, config = "murmuration.consensus.store.quota = 1 MiB")
+    @MurmurationTest(nodes = 1, config = SMALL)
     void aBacklogInAFullStoreIsHandledAlthoughItsFirstEffectAddsBytes() {
         books.startAll()
                 .run(

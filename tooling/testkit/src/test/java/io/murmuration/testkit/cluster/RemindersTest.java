@@ -11,6 +11,8 @@ import io.murmuration.consensus.EntityContext;
 import io.murmuration.consensus.EntityRef;
 import io.murmuration.consensus.EntityType;
 import io.murmuration.consensus.api.MissedTicks;
+import io.murmuration.consensus.durable.EntityCodec;
+import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.testkit.cluster.Notebooks.Command;
 import io.murmuration.testkit.cluster.Notebooks.Note;
 import io.murmuration.testkit.junit.MurmurationTest;
@@ -118,6 +120,12 @@ class RemindersTest {
                 entity.confirmAfter(work);
             } else if (text.equals("passivate")) {
                 entity.passivate();
+            } else if (text.equals("too much")) {
+                Note large = new Note("x".repeat(150_000));
+                plain(node).entity("bob").send(large);
+                plain(node).entity("ann").send(large);
+                entity.remind("other", TEN, large);
+                entity.forget("r");
             } else if (text.equals("cancel")) {
                 entity.confirmAfter(entity.forget("second").thenCompose(stored -> work));
             }
@@ -216,6 +224,47 @@ class RemindersTest {
 
         assertThat(log).filteredOn("work and stop"::equals).hasSize(5);
         assertThat(log).endsWith("next");
+    }
+
+    @Test
+    void anOperatorSkipsAMessageWhoseWorkDoesNotEnd() {
+        started();
+        cluster.await(plain(cluster.node(1)).entity("ann").send(new Note("work")));
+        cluster.await(plain(cluster.node(1)).entity("ann").send(new Note("next")));
+        pass(1);
+
+        byte[] skip = EntityCodec.encode(new EntityCommand.Skip("plain", "ann"));
+        cluster.await(cluster.leader().coordination().kv().client().command(() -> skip, EntityCodec::decodeResult));
+        pass(10);
+
+        assertThat(log).containsExactly("work", "next");
+        assertThat(plain(places.get("ann")).stats().active()).isZero();
+    }
+
+    @Test
+    void aReminderComesBehindTheMessagesThatWereStoredBeforeItWasDue() {
+        books.poisons.add("early");
+        books.startAll().run("ann", notes -> Effect.none().remind("r", Duration.ofSeconds(2), new Note("fired")));
+        cluster.await(books.entity("ann").send(new Note("early")));
+        pass(4);
+        cluster.await(books.entity("ann").send(new Note("late")));
+        books.poisons.clear();
+        pass(10);
+
+        assertThat(books.read("ann")).isEqualTo("early fired late");
+    }
+
+    @Test
+    @MurmurationTest(nodes = 1, config = "murmuration.consensus.store.quota = 1 MiB")
+    void aReminderIsCancelledBehindCallsThatAreRefused() {
+        EntityContext ann = started();
+        cluster.await(ann.remind("r", TEN, new Note("fired")));
+        cluster.await(cluster.node(1).coordination().kv().put("big", "x".repeat(900_000)));
+
+        plain(cluster.node(1)).entity("ann").tell(new Note("too much"));
+        pass(15);
+
+        assertThat(log).containsExactly("too much");
     }
 
     @Test

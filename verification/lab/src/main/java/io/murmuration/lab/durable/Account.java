@@ -35,6 +35,9 @@ record Account(long balance, String history) {
             case READ -> {
                 return Step.Change.NONE;
             }
+            case PLACE, RESERVE, RESERVED -> {
+                return Saga.handle(id, balance, order, bank);
+            }
             case TRANSFER -> {
                 next -= order.amount();
                 sends.add(bank.send(order.other(), order.as(Order.Kind.CREDIT, id), ""));

@@ -12,10 +12,12 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.EntityCodec;
 import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.consensus.durable.EntityKeys;
+import io.murmuration.consensus.durable.EntityQuery;
 import io.murmuration.consensus.durable.Pending;
 import io.murmuration.consensus.durable.Target;
 import io.murmuration.consensus.lock.LockMessages;
 import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.Growth;
 import io.murmuration.consensus.store.History;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
@@ -44,6 +46,11 @@ final class Bank extends PlannedCluster<DurablePlan> {
     /** Twice what a step writes beside the state. */
     private static final long STEP_BYTES = 1_500;
 
+    /** What a burst of sagas may store, and the margin of a full store. */
+    private static final long BURST_BYTES = 8_000;
+
+    private static final long MARGIN_BYTES = 3_000;
+
     final Judge judge = new Judge(this);
     private final SplittableRandom random = simulation().random("bank");
     private final Set<Long> sessions = new TreeSet<>();
@@ -56,6 +63,12 @@ final class Bank extends PlannedCluster<DurablePlan> {
     private Store store = new Store(sessions::contains);
     private long numbered;
     private long quotaFullUntil;
+    private long storeFullUntil;
+
+    /** The size of the store at which it is full, until then. */
+    private long fullBytes;
+
+    private long quotaBytes;
     private long failingUntil;
     private long downUntil;
     private int sending;
@@ -78,16 +91,48 @@ final class Bank extends PlannedCluster<DurablePlan> {
             }
             // Late requests have arrived by then.
             simulation().runUntil(lastNanos + 5 * TTL_NANOS);
-            while (!isSettled()) {
-                Invariant.PROGRESS.require(
-                        nowNanos() < RECOVERY_NANOS,
-                        () -> "left: " + read(KEYS.pending()).size());
-                simulation().runUntil(nowNanos() + DurablePlan.SECOND);
-            }
+            settle(Invariant.PROGRESS);
             finish();
+            runSagas();
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
         }
+    }
+
+    private void settle(Invariant rule) {
+        long untilNanos = nowNanos() + RECOVERY_NANOS;
+        while (!isSettled()) {
+            rule.require(
+                    nowNanos() < untilNanos,
+                    () -> "left: " + read(KEYS.pending()).size());
+            simulation().runUntil(nowNanos() + DurablePlan.SECOND);
+        }
+    }
+
+    /** A burst fills the quota of the type or the store, and neither gets larger again. */
+    private void runSagas() {
+        quotaFullUntil = 0;
+        storeFullUntil = 0;
+        if (oneIn(2)) {
+            quotaBytes = BURST_BYTES
+                    + EntityCodec.decodeUsage(query(EntityCodec.encode(new EntityQuery.Count(KEYS.type()))))
+                            .bytes();
+        } else {
+            storeFullUntil = Long.MAX_VALUE;
+            fullBytes = BURST_BYTES + store.footprint().takenBytes();
+        }
+        long desks = 1 + upTo(oneIn(2) ? 2 : 50);
+        long accepted = 0;
+        try {
+            for (; ; accepted++) {
+                submit(send(Saga.DESK + upTo(desks), new Order(Order.Kind.PLACE, ++numbered, "", 0), ""));
+            }
+        } catch (CoordinationException full) {
+            Invariant.SOUND.require(full.reason() == Reason.QUOTA, full::toString);
+        }
+        settle(Invariant.DRAINS);
+        judge.sagasEnded(
+                accepted, account(Saga.STOCK), read(KEYS.state(Saga.DESK)).size());
     }
 
     private boolean isSettled() {
@@ -162,7 +207,7 @@ final class Bank extends PlannedCluster<DurablePlan> {
     private void store(String id, Order order) {
         try {
             if (nowNanos() >= downUntil) {
-                EntityCodec.decodeResult(apply(EntityCodec.encode(send(id, order, "order " + order.number()))));
+                submit(send(id, order, "order " + order.number()));
                 if (!oneIn(4)) {
                     judge.stored(order);
                     sending--;
@@ -177,11 +222,11 @@ final class Bank extends PlannedCluster<DurablePlan> {
     }
 
     EntityCommand.Send send(String id, Order order, String messageId) {
-        return new EntityCommand.Send(target(id), messageId, order.payload());
+        return new EntityCommand.Send(target(id), messageId, order.payload(), nowMillis());
     }
 
     Target target(String id) {
-        return new Target(KEYS.type(), plan().slots(), nowNanos() < quotaFullUntil ? smallQuota() : 0, id);
+        return new Target(KEYS.type(), plan().slots(), nowNanos() < quotaFullUntil ? smallQuota() : quotaBytes, id);
     }
 
     /** Returns a quota that all accounts together exceed, and into which each step fits. */
@@ -221,8 +266,17 @@ final class Bank extends PlannedCluster<DurablePlan> {
             case LIVES_HALTED -> holder.haltsUntil = until;
             case SLOW_WATCH -> holder.slowUntil = until;
             case SCALE_TO_ZERO -> scaleToZero(fault.lengthNanos());
-            case QUOTA_FULL -> quotaFullUntil = Math.max(quotaFullUntil, until);
+            case QUOTA_FULL -> fill(fault, until);
             case FAILING_HANDLERS -> failingUntil = until;
+        }
+    }
+
+    private void fill(Fault<Trouble> fault, long until) {
+        if (Math.floorMod(fault.choice(), 4) == 0) {
+            quotaFullUntil = Math.max(quotaFullUntil, until);
+        } else {
+            storeFullUntil = Math.max(storeFullUntil, until);
+            fullBytes = store.footprint().takenBytes();
         }
     }
 
@@ -286,7 +340,22 @@ final class Bank extends PlannedCluster<DurablePlan> {
         return new Applied(store.revision() + 1, nowNanos(), nowMillis(), 0);
     }
 
-    byte[] apply(byte[] command) {
+    /** Applies a command if a leader would admit it. */
+    EntityCommand.Result submit(EntityCommand command) {
+        byte[] bytes = EntityCodec.encode(command);
+        if (nowNanos() < storeFullUntil) {
+            Growth growth = store.footprint().growth(ByteBuffer.wrap(bytes), false);
+            long room = fullBytes
+                    + growth.sharedBytes(MARGIN_BYTES)
+                    - store.footprint().takenBytes();
+            if (growth.bytes() > Math.max(0, room)) {
+                throw CoordinationException.refused(Reason.QUOTA, "the store is full");
+            }
+        }
+        return EntityCodec.decodeResult(apply(bytes));
+    }
+
+    private byte[] apply(byte[] command) {
         byte[] answer = store.apply(applied(), ByteBuffer.wrap(command));
         simulation().trace().add(store.hash());
         holders.forEach(Holder::storeChanged);

@@ -15,6 +15,7 @@ enum Count {
     NOTES,
     NOTES_REPEATED,
     SET_ASIDE,
+    SAGAS,
     NODES_ENDED,
     STEPS_FENCED,
     STEPS_STALE,

@@ -103,7 +103,7 @@ final class Holder implements Courier.Effects {
     }
 
     void write(Step step, Consumer<EntityCommand.Result> then, Consumer<CoordinationException> failed) {
-        request(() -> counted(EntityCodec.decodeResult(bank.apply(EntityCodec.encode(step)))), then, failed);
+        request(() -> counted(bank.submit(step)), then, failed);
     }
 
     private EntityCommand.Result counted(EntityCommand.Result result) {
@@ -145,7 +145,7 @@ final class Holder implements Courier.Effects {
     private void list(String after, long firstRevision) {
         watched = 0;
         query(
-                new EntityQuery.Agenda(Bank.KEYS.type(), slot, after),
+                new EntityQuery.Agenda(Bank.KEYS.type(), slot, after, bank.nowMillis()),
                 EntityCodec::decodePage,
                 page -> {
                     courier.listed(page, bank.nowMillis());
@@ -238,6 +238,11 @@ final class Holder implements Courier.Effects {
                 lifeOf(id).arrive(order, settlement, (ending, answer) -> delivered.accept(ending));
             }
         });
+    }
+
+    @Override
+    public void withdraw(String id) {
+        throw new IllegalStateException(id + " is durable");
     }
 
     @Override

@@ -12,6 +12,7 @@ public enum Invariant implements Guarantee {
     REMINDERS("a reminder takes effect once and not early, unless it was cancelled or replaced"),
     SET_ASIDE("only a message that keeps failing is set aside"),
     PROGRESS("when the faults end, all that is stored is delivered, and the couriers keep nothing"),
+    DRAINS("a backlog whose result fits gets done, although its quota or the store stays full"),
     SOUND("nothing throws an exception");
 
     private final String rule;

@@ -73,6 +73,15 @@ final class Judge {
         bank.tally().add(Count.SET_ASIDE, dead.size());
     }
 
+    /** @param desks the number of those that have a state in the end */
+    void sagasEnded(long accepted, Account stock, int desks) {
+        Invariant.DRAINS.require(
+                stock.balance() == accepted && desks == 0,
+                () -> stock.balance() + " of " + accepted + " sagas have reached the stock, " + desks
+                        + " desks are open");
+        bank.tally().add(Count.SAGAS, accepted);
+    }
+
     private void checkEnds(Map<String, List<Order>> orders) {
         Set<Long> done = new TreeSet<>();
         for (Order order : orders.values().stream().flatMap(List::stream).toList()) {

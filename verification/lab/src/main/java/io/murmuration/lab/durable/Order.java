@@ -24,6 +24,10 @@ record Order(Kind kind, long number, String other, long amount) {
         /** Sets a repeated reminder, which cancels itself after some ticks. */
         REPEAT,
         TICK,
+        /** Begins a {@link Saga}. */
+        PLACE,
+        RESERVE,
+        RESERVED,
         POISON,
         /** Ends the process that handles it. */
         FATAL

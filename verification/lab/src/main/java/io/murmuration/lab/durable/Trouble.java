@@ -17,7 +17,7 @@ enum Trouble implements Fault.Kind {
     SLOW_WATCH(5_000),
     /** All nodes stop, and the store is restored from a snapshot without its history. */
     SCALE_TO_ZERO(20_000),
-    /** The quota of the type admits no more bytes. */
+    /** The quota of the type, or the store, admits no more bytes. */
     QUOTA_FULL(20_000),
     /** Handlers throw, each twice at most for a command. */
     FAILING_HANDLERS(3_000);

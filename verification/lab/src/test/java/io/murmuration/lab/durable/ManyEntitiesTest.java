@@ -59,7 +59,7 @@ class ManyEntitiesTest implements Courier.Effects {
         long before = threads.getCurrentThreadAllocatedBytes();
         Courier courier = new Courier(id -> new Target(type, slots, 0, id), guard, 8, 0, this);
         for (String after = ""; after != null; ) {
-            byte[] query = EntityCodec.encode(new EntityQuery.Agenda(type, 0, after));
+            byte[] query = EntityCodec.encode(new EntityQuery.Agenda(type, 0, after, 0));
             EntityQuery.Page page = EntityCodec.decodePage(store.query(ByteBuffer.wrap(query)));
             courier.listed(page, 0);
             List<EntityQuery.Appointment> all = page.appointments();
@@ -103,6 +103,11 @@ class ManyEntitiesTest implements Courier.Effects {
     @Override
     public void deliver(String id, Item item, Step.Settlement settlement) {
         throw new AssertionError("nothing is due");
+    }
+
+    @Override
+    public void withdraw(String id) {
+        throw new IllegalStateException(id + " is durable");
     }
 
     @Override

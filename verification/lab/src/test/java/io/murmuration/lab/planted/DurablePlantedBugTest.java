@@ -40,6 +40,15 @@ class DurablePlantedBugTest {
             Bug.of("table", "the id of a message is not looked up")
                     .at("durable.EntityTable", "KeyValue former = keys.get(seen);", "KeyValue former = null;")
                     .foundBy("EXACTLY_ONCE", "SET_ASIDE"),
+            Bug.of("table", "first steps may take all the room of later ones")
+                    .at("durable.EntityTable", "changes.depth + 2", "2")
+                    .foundBy("DRAINS"),
+            Bug.of("courier", "no message passes one that has no room")
+                    .at(
+                            "durable.Courier",
+                            "ending.loss().reason() == Reason.QUOTA",
+                            "ending.loss().reason() == Reason.MACHINE")
+                    .foundBy("DRAINS"),
             Bug.of("courier", "messages pass one that has to wait")
                     .at("durable.Courier", "visit.item == null || !visit.item.isReminder()", "visit.item == null")
                     .foundBy("ORDER"),

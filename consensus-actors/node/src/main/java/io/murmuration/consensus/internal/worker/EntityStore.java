@@ -17,10 +17,10 @@ import io.murmuration.consensus.durable.Target;
 import io.murmuration.consensus.internal.client.GroupClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +31,28 @@ final class EntityStore {
     private final WorkerNode node;
     private final GroupClient store;
 
-    /** Keeps the order of the calls that the application does not wait for. */
-    private final AtomicReference<GroupClient> ordered;
+    /**
+     * The calls that keep their order, and so fail behind one that has failed.
+     *
+     * @param reminder its name; null for the messages to the entity
+     */
+    private record Subject(String id, @Nullable String reminder) {}
+
+    /** The order of a subject, and the number of its calls that are under way. */
+    private record Line(GroupClient order, int calls) {
+
+        Line plus(int more) {
+            return new Line(order, calls + more);
+        }
+    }
+
+    /** The subjects that have calls under way. */
+    private final Map<Subject, Line> lines = new ConcurrentHashMap<>();
 
     EntityStore(WorkerType<?> type, WorkerNode node, GroupClient store) {
         this.type = type;
         this.node = node;
         this.store = store;
-        ordered = new AtomicReference<>(store.inOrder());
     }
 
     GroupClient client() {
@@ -60,7 +74,10 @@ final class EntityStore {
     /** Stores a message. */
     CompletionStage<Void> send(String id, String messageId, Object message) {
         try {
-            return writeInOrder(new EntityCommand.Send(target(id), messageId, payload(message, Tracing.current())));
+            return writeInOrder(
+                    new Subject(id, null),
+                    new EntityCommand.Send(
+                            target(id), messageId, payload(message, Tracing.current()), node.wallMillis()));
         } catch (Packing.Refused refused) {
             return CompletableFuture.failedStage(refused.exception());
         }
@@ -80,17 +97,23 @@ final class EntityStore {
     }
 
     private CompletionStage<Void> change(EntityContext entity, Step.Reminder reminder) {
-        return writeInOrder(new Step(target(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder)));
+        return writeInOrder(
+                new Subject(entity.id(), reminder.name()),
+                new Step(target(entity.id()), entity.guard(), Step.ANY, null, Step.Change.of(reminder)));
     }
 
-    private CompletionStage<Void> writeInOrder(EntityCommand command) {
-        GroupClient order = Objects.requireNonNull(ordered.get());
+    private CompletionStage<Void> writeInOrder(Subject subject, EntityCommand command) {
         CompletableFuture<Void> written = new CompletableFuture<>();
+        GroupClient order = lines.compute(
+                        subject, (same, line) -> line == null ? new Line(store.inOrder(), 1) : line.plus(1))
+                .order();
         order.command(() -> EntityCodec.encode(command), answer -> answer).whenComplete((answer, failure) -> {
-            if (failure != null) {
-                // An order ends with a write that the store has not answered.
-                ordered.compareAndSet(order, store.inOrder());
-            }
+            // An order ends with its last call, and with one that fails.
+            lines.computeIfPresent(
+                    subject,
+                    (same, line) -> !line.order().equals(order)
+                            ? line
+                            : failure != null || line.calls() == 1 ? null : line.plus(-1));
             node.system().executionContext().execute(() -> complete(written, answer, failure));
         });
         return written;
@@ -118,7 +141,7 @@ final class EntityStore {
             if (part instanceof EffectPart.Send<?> send) {
                 EntityStore theirs = send.sender().storeFor(send.id());
                 sends.add(new EntityCommand.Send(
-                        theirs.target(send.id()), "", theirs.payload(send.message(), send.trace())));
+                        theirs.target(send.id()), "", theirs.payload(send.message(), send.trace()), node.wallMillis()));
             } else if (!(part instanceof EffectPart.Reply)) {
                 reminders.add(reminder(part));
             }

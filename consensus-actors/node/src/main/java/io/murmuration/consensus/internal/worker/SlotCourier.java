@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -59,6 +60,9 @@ final class SlotCourier implements Courier.Effects {
 
     /** The entities that have passivated, until it is certain that no key keeps them alive. */
     private final Map<String, EntityContext> passivated = new HashMap<>();
+
+    /** The ends of the deliveries that are under way, by id. */
+    private final Map<String, CompletableFuture<Ending>> endings = new HashMap<>();
 
     private boolean isListed;
     private long timerMillis = Courier.NEVER;
@@ -210,6 +214,11 @@ final class SlotCourier implements Courier.Effects {
     }
 
     @Override
+    public void withdraw(String id) {
+        Objects.requireNonNull(endings.get(id)).complete(Ending.GONE);
+    }
+
+    @Override
     public void keep(String id, boolean isKept) {
         if (isKept && passivated.containsKey(id)) {
             endingOf(id).complete(Ending.postponed(PASSIVATED));
@@ -223,13 +232,17 @@ final class SlotCourier implements Courier.Effects {
 
     private CompletableFuture<Ending> endingOf(String id) {
         CompletableFuture<Ending> ending = new CompletableFuture<>();
+        endings.put(id, ending);
         CompletionStage<Ending> stage = ending;
         stage.thenAccept(how -> {
             if (how.kind() == Ending.Kind.FATAL) {
                 // Akka then stops the node in good order, which may have closed this courier.
                 owner.execute(() -> courier.convict(id));
             }
-            later(now -> courier.delivered(id, how, now));
+            later(now -> {
+                endings.remove(id);
+                courier.delivered(id, how, now);
+            });
         });
         return ending;
     }
@@ -295,7 +308,7 @@ final class SlotCourier implements Courier.Effects {
         }
 
         private CompletionStage<Long> list(String after, long revision) {
-            EntityQuery query = new EntityQuery.Agenda(keys.type(), run.slot, after);
+            EntityQuery query = new EntityQuery.Agenda(keys.type(), run.slot, after, node.wallMillis());
             return store.read(query, EntityCodec::decodePage).thenCompose(page -> {
                 List<EntityQuery.Appointment> all = page.appointments();
                 later(now -> courier.listed(page, now));

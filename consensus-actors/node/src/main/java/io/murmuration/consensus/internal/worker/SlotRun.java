@@ -8,20 +8,25 @@ import io.murmuration.consensus.durable.Ending;
 import io.murmuration.consensus.entity.Entity;
 import io.murmuration.consensus.entity.Loss;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.security.text.ShownText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One run of a slot on this node, from its start until its actors have ended. Thread-safe. */
 final class SlotRun implements Origin {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SlotRun.class);
     private static final Loss NOT_CONFIRMED =
             Loss.unknown(Reason.UNAVAILABLE, "its entity has stopped before it confirmed it");
 
     private static final Duration LAST_CONFIRMATION = Duration.ofSeconds(10);
+    private static final Duration KEEP_PAUSE = Duration.ofSeconds(5);
 
     final LocalRegion<?> region;
     final int slot;
@@ -44,6 +49,9 @@ final class SlotRun implements Origin {
     /** The ids that have asked to be kept alive, and have not been told that they are. */
     private final Set<String> keeping = ConcurrentHashMap.newKeySet();
 
+    /** Those of them for which that could not be stored, and is tried again. */
+    private final Set<String> unkept = ConcurrentHashMap.newKeySet();
+
     /** The stored messages that their entities have yet to confirm, by id. */
     private final Map<String, EntityMessage.Stored> unconfirmed = new ConcurrentHashMap<>();
 
@@ -58,9 +66,35 @@ final class SlotRun implements Origin {
         return keeping.contains(entity.id()) ? null : region.store().keepAlive(entity, false);
     }
 
+    /** A handler cannot wait for the result, so a failure is logged, and the write repeated. */
     synchronized CompletionStage<Void> keepAlive(EntityContext entity) {
         keeping.add(entity.id());
-        return region.store().keepAlive(entity, true);
+        CompletionStage<Void> kept = region.store().keepAlive(entity, true);
+        kept.whenComplete((done, failure) -> {
+            if (failure != null && !isStopping && unkept.add(entity.id())) {
+                LOG.warn(
+                        "entity is not kept alive yet, which is tried again: entities={} id={} reason={}",
+                        region.type().name(),
+                        ShownText.one(entity.id()),
+                        GroupClient.reasonOf(failure).getMessage());
+                region.timing().after(KEEP_PAUSE, () -> keepAgain(entity));
+            }
+        });
+        return kept;
+    }
+
+    private synchronized void keepAgain(EntityContext entity) {
+        if (isStopping || !entity.isValid() || !keeping.contains(entity.id())) {
+            unkept.remove(entity.id());
+            return;
+        }
+        region.store().keepAlive(entity, true).whenComplete((done, failure) -> {
+            if (failure == null) {
+                unkept.remove(entity.id());
+            } else {
+                region.timing().after(KEEP_PAUSE, () -> keepAgain(entity));
+            }
+        });
     }
 
     /** Returns whether an entity has asked to be kept alive, and forgets that. */
@@ -75,9 +109,14 @@ final class SlotRun implements Origin {
         region.asks(entity, true);
         region.reports().postponed(id, "the work that confirms its message has not ended");
         unconfirmed.put(id, message);
+        // The courier ends a message that an operator has skipped, whatever its work does.
+        CompletionStage<Ending> ending = message.ending();
+        ending.thenRun(() -> {
+            if (unconfirmed.remove(id, message)) {
+                region.asks(entity, false);
+            }
+        });
         work.whenComplete((done, failure) -> {
-            unconfirmed.remove(id, message);
-            region.asks(entity, false);
             message.end(
                     failure == null
                             ? Ending.HANDLED
