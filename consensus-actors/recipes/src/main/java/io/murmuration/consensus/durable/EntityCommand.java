@@ -8,7 +8,7 @@ public sealed interface EntityCommand
      * Stores a message.
      *
      * @param messageId under which only the first message for that entity is stored; empty = none
-     * @param sentMillis by the wall clock of its sender. Reminders that are due later come behind it
+     * @param sentMillis by the wall clock of its sender. Reminders due later come behind it
      */
     record Send(Target to, String messageId, Payload message, long sentMillis) implements EntityCommand {}
 

@@ -27,7 +27,7 @@ final class Saga {
             var request = bank.send(STOCK, order.as(Order.Kind.RESERVE, id), "");
             return new Step.Change(false, desk(count + 1), List.of(), List.of(request));
         }
-        return new Step.Change(count == 1, count == 1 ? null : desk(count - 1), List.of(), List.of());
+        return new Step.Change(count <= 1, count <= 1 ? null : desk(count - 1), List.of(), List.of());
     }
 
     private static Bytes desk(long open) {

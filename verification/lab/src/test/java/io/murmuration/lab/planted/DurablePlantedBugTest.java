@@ -27,7 +27,7 @@ class DurablePlantedBugTest {
                     .foundBy("TRUE_END"),
             Bug.of("life", "a refusal for the quota counts as a failure of the message")
                     .at("durable.DurableLife", "why.reason() == Reason.TOO_LARGE", "why.reason() == Reason.QUOTA")
-                    .foundBy("SET_ASIDE", "TRUE_END", "EXACTLY_ONCE", "REMINDERS"),
+                    .foundBy("SET_ASIDE", "TRUE_END", "EXACTLY_ONCE", "REMINDERS", "DRAINS"),
             Bug.of("table", "a step does not check the revision of the state")
                     .at(
                             "durable.EntityTable",
