@@ -44,7 +44,7 @@ public final class EntityRef<M> {
      * may have been handled then, or may still be.
      *
      * <p>A message in the entity's own stash counts as handled, so the ask times out if the entity
-     * then fails.
+     * then fails. A durable message does not: it stays stored until it has left the stash.
      *
      * @param message creates the message from the address for the reply
      */

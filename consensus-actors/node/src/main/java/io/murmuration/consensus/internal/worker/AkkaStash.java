@@ -5,13 +5,16 @@ import akka.actor.typed.internal.InterceptorImpl;
 import akka.actor.typed.internal.RestartSupervisor;
 import akka.actor.typed.internal.StashBufferImpl;
 import akka.actor.typed.scaladsl.ActorContext;
+import akka.actor.typed.scaladsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import scala.Product;
 
 /**
  * Says when Akka would only stash a message: while a persistent actor recovers or writes, and while
@@ -49,7 +52,7 @@ final class AkkaStash {
 
     private AkkaStash() {}
 
-    private static Field field(Class<?> owner, String name) {
+    static Field field(Class<?> owner, String name) {
         return Arrays.stream(owner.getDeclaredFields())
                 .filter(field -> field.getName().endsWith(name) && field.trySetAccessible())
                 .findAny()
@@ -61,9 +64,21 @@ final class AkkaStash {
      * message, and offers no place for a check between two commands.
      */
     static void guardOwnStash(ActorContext<?> actor, Leadership leadership) {
-        Behavior<?> behavior = actor.currentBehavior();
+        ownStash(
+                actor.currentBehavior(),
+                stash -> stash instanceof StashBufferImpl<?> plain
+                        ? UnstashGuard.ofPersistent(plain, leadership, actor.self())
+                        : stash);
+    }
+
+    /** Returns that stash; null unless this is a persistent actor that handles commands. */
+    static @Nullable StashBuffer<?> ownStash(Behavior<?> behavior) {
+        return ownStash(behavior, stash -> stash);
+    }
+
+    private static @Nullable StashBuffer<?> ownStash(Behavior<?> behavior, UnaryOperator<Object> replace) {
         if (!isPersistent(behavior) || !state(behavior).endsWith(HANDLING)) {
-            return;
+            return null;
         }
         Object owner = innermost(behavior);
         List<Field> way = WAY_TO_STASH.get(owner.getClass());
@@ -72,9 +87,9 @@ final class AkkaStash {
             for (Field step : way.subList(0, way.size() - 1)) {
                 owner = step.get(owner);
             }
-            if (stash.get(owner) instanceof StashBufferImpl<?> plain) {
-                stash.set(owner, UnstashGuard.ofPersistent(plain, leadership, actor.self()));
-            }
+            Object own = replace.apply(stash.get(owner));
+            stash.set(owner, own);
+            return (StashBuffer<?>) own;
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }
@@ -97,6 +112,13 @@ final class AkkaStash {
     /** Returns whether a message is one of Akka's persistence, which its stash does not take. */
     static boolean isOwn(Object message) {
         return message.getClass().getName().startsWith(PERSISTENCE);
+    }
+
+    /** Returns an element of a stash without the wrapper that Akka's persistence gives it. */
+    static Object commandOf(Object element) {
+        return element instanceof Product wrapper && isOwn(element) && wrapper.productArity() == 1
+                ? wrapper.productElement(0)
+                : element;
     }
 
     static boolean isFailedWrite(Object message) {
@@ -145,6 +167,11 @@ final class AkkaStash {
             throw new IllegalStateException(e);
         }
         return marks;
+    }
+
+    /** Compares two results of {@link #restartsOf}, between which supervisors may come and go. */
+    static boolean hasRestarted(List<@Nullable Object> before, List<@Nullable Object> after) {
+        return after.stream().anyMatch(mark -> mark != null && !mark.equals(0) && !before.contains(mark));
     }
 
     private static boolean waits(Object interceptor) {

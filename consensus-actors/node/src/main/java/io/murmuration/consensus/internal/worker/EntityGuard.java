@@ -73,6 +73,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
 
     private @Nullable CompletionStage<?> confirmation;
 
+    /** Those that it has put into a stash; null for none. */
+    private @Nullable StashedMessages stashed;
+
     /** Null until the actor asks an entity. The first ask comes from the actor's own thread. */
     private @Nullable OpenAsks asks;
 
@@ -128,8 +131,44 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     public void confirmAfter(CompletionStage<?> work) {
         if (Origin.CURRENT.get() != this) {
             throw new IllegalStateException("confirmAfter must be called while the entity handles the message");
-        } else if (stored != null) {
-            confirmation = confirmation == null ? work : confirmation.thenCombine(work, (first, second) -> true);
+        } else if (stashed != null) {
+            stashed.confirmAfter(work);
+        }
+        if (stored != null) {
+            addConfirmation(work);
+        }
+    }
+
+    private void addConfirmation(CompletionStage<?> work) {
+        confirmation = confirmation == null ? work : confirmation.thenCombine(work, (first, second) -> true);
+    }
+
+    /** The actor of this thread passes an element of a stash to its behavior. */
+    static void unstashes(Object element) {
+        if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null) {
+            guard.stashed.unstashes(element);
+        }
+    }
+
+    /** Confirms the stored messages that have left a stash. */
+    private Behavior<Object> checkStashed(TypedActorContext<Object> context, Behavior<Object> next) {
+        StashedMessages waiting = stashed;
+        Loss loss = waiting == null ? null : lossOf(next);
+        if (loss != null) {
+            failStashed(loss.why());
+        } else if (waiting != null) {
+            waiting.returned(
+                    context.asScala(),
+                    Behavior.canonicalize(next, context.asScala().currentBehavior(), context));
+            stashed = waiting.isEmpty() ? null : waiting;
+        }
+        return next;
+    }
+
+    private void failStashed(String why) {
+        if (stashed != null) {
+            stashed.fail(why);
+            stashed = null;
         }
     }
 
@@ -192,7 +231,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 return Behaviors.same();
             }
             Object due = due(message, context.asScala().currentBehavior());
-            return resume(context, due == null ? Behaviors.same() : receive(context, due, target));
+            return resume(
+                    context, due == null ? Behaviors.same() : checkStashed(context, receive(context, due, target)));
         } catch (Throwable e) {
             return failed(e);
         } finally {
@@ -244,6 +284,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     : StopSignal.give(context, settings);
         }
         Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
+        if (stashed != null && AkkaStash.isFailedWrite(own)) {
+            failStashed(NOT_WRITTEN.why());
+        }
         Behavior<Object> next = Behavior.start(target.apply(context, own), context);
         if (writes) {
             Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
@@ -289,7 +332,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             }
             Behavior<Object> before = context.asScala().currentBehavior();
             Object restarts = stored == null ? null : AkkaStash.restartsOf(before);
-            next = apply(context, message, delivery.content().trace(), target);
+            next = stored == null
+                    ? apply(context, message, delivery.content().trace(), target)
+                    : applyStored(context, message, stored, target);
             writes = AkkaStash.isWriting(next);
             if (writes) {
                 return next;
@@ -322,6 +367,27 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             stored = own;
         }
         return isTaken;
+    }
+
+    /** A stored message that the behavior puts into a stash is not handled yet. */
+    private Behavior<Object> applyStored(
+            TypedActorContext<Object> context, Object message, EntityMessage.Stored own, ReceiveTarget<Object> target) {
+        confirmation = stashed == null ? null : stashed.again(own);
+        if (confirmation != null) {
+            return Behaviors.same();
+        }
+        Behavior<Object> before = context.asScala().currentBehavior();
+        Stashes stashes = new Stashes(context.asScala(), before);
+        Behavior<Object> next = apply(context, message, own.trace(), target);
+        if (next != Behaviors.same()) {
+            stashes.follow(context.asScala(), next);
+        }
+        Object element = stashes.addedFor(message);
+        if (element != null) {
+            stashed = stashed == null ? new StashedMessages(run, before) : stashed;
+            addConfirmation(stashed.add(own, element, stashes));
+        }
+        return next;
     }
 
     private Behavior<Object> apply(
@@ -357,9 +423,11 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         try {
             if (signal instanceof Terminated && !isValid()) {
                 return expired();
+            } else if (signal instanceof PostStop) {
+                failStashed("its entity has stopped before it had handled it from its stash");
             }
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
-            return signal instanceof PostStop ? next : resume(context, next);
+            return signal instanceof PostStop ? next : resume(context, checkStashed(context, next));
         } catch (Throwable e) {
             return failed(e);
         } finally {
@@ -384,6 +452,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         if (thrown instanceof Error error && !NonFatal.apply(error)) {
             throw error;
         }
+        failStashed(Packing.describe(thrown));
         if (writes) {
             handled(Loss.unknown(Reason.MACHINE, Packing.describe(thrown)), false);
         }

@@ -39,6 +39,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (leadership.isValid()) {
+            EntityGuard.unstashes(message);
             return target.apply(context, message);
         }
         return drop(context.asJava().getSelf(), stash, stash.size() + 1);
@@ -50,6 +51,8 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
             if (method.getName().equals("unstash") && !leadership.isValid()) {
                 return drop(actor, stash, stash.size());
+            } else if (method.getName().equals("unstash") && stash.nonEmpty()) {
+                EntityGuard.unstashes(stash.head());
             }
             try {
                 return method.invoke(stash, arguments);

@@ -1,0 +1,138 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.scaladsl.ActorContext;
+import io.murmuration.consensus.internal.worker.EntityMessage.Stored;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reminders and stored messages that one life of an entity has put into a stash. Each stays in
+ * the store until it has left the stash and was handled. Only the actor's thread uses this.
+ */
+final class StashedMessages {
+
+    /**
+     * A delivery fails after this time, since the entity may wait for a reminder or a message that
+     * is behind it. The next delivery waits for the same element of the stash.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final CompletionStage<?> NO_WORK = CompletableFuture.completedStage(true);
+
+    private static final class Waiting {
+        final Stored message;
+        final Object element;
+        final Stashes stashes;
+
+        /** Completes with the work that confirms it. */
+        final CompletableFuture<CompletionStage<?>> handled = new CompletableFuture<>();
+
+        CompletionStage<?> work = NO_WORK;
+
+        /** Whether the behavior has certainly got it from the stash. */
+        boolean isUnstashed;
+
+        Waiting(Stored message, Object element, Stashes stashes) {
+            this.message = message;
+            this.element = element;
+            this.stashes = stashes;
+        }
+    }
+
+    private final SlotRun run;
+    private final List<Waiting> all = new ArrayList<>();
+    private List<@Nullable Object> restarts;
+
+    StashedMessages(SlotRun run, Behavior<?> behavior) {
+        this.run = run;
+        restarts = AkkaStash.restartsOf(behavior);
+    }
+
+    boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** Returns the work that confirms a message which has just been stashed. */
+    CompletionStage<?> add(Stored message, Object element, Stashes stashes) {
+        Waiting waiting = new Waiting(message, element, stashes);
+        all.add(waiting);
+        return await(waiting);
+    }
+
+    /** Does the same for one that an earlier delivery has left in a stash; null for another. */
+    @Nullable
+    CompletionStage<?> again(Stored message) {
+        for (Waiting each : all) {
+            if (each.message.settlement().name().equals(message.settlement().name())
+                    && each.message.packed().manifest().equals(message.packed().manifest())
+                    && Arrays.equals(
+                            each.message.packed().bytes(), message.packed().bytes())) {
+                return await(each);
+            }
+        }
+        return null;
+    }
+
+    private CompletionStage<?> await(Waiting waiting) {
+        CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
+        run.region.timing().after(PATIENCE, () -> fail(delivery, "its entity has kept it in a stash"));
+        return delivery.thenCompose(work -> work.thenApply(done -> true));
+    }
+
+    /** The behavior gets an element of a stash. */
+    void unstashes(Object element) {
+        all.forEach(each -> each.isUnstashed |= each.element == AkkaStash.commandOf(element));
+    }
+
+    /** The behavior has named work that confirms its message, which may be one from a stash. */
+    void confirmAfter(CompletionStage<?> work) {
+        for (Waiting each : all) {
+            if (!each.stashes.have(each.element)) {
+                each.work = each.work.thenCombine(work, (first, second) -> true);
+            }
+        }
+    }
+
+    /** The actor has returned from a message or a signal, and has this behavior now. */
+    void returned(ActorContext<?> actor, Behavior<?> now) {
+        List<@Nullable Object> before = restarts;
+        restarts = AkkaStash.restartsOf(now);
+        if (AkkaStash.hasRestarted(before, restarts)) {
+            fail("a supervisor has restarted its entity before that had handled it from its stash");
+        } else if (!AkkaStash.wouldTake(now)) {
+            all.removeIf(each -> hasLeft(each, actor, now));
+        }
+    }
+
+    private static boolean hasLeft(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
+        if (!waiting.stashes.have(waiting.element)) {
+            // It may have gone to another stash.
+            waiting.stashes.follow(actor, now);
+        }
+        if (waiting.stashes.have(waiting.element)) {
+            waiting.isUnstashed = false;
+            return false;
+        } else if (Behavior.isAlive(now) || waiting.isUnstashed) {
+            waiting.handled.complete(waiting.work);
+            return true;
+        }
+        // Akka empties the stash of a behavior that stops.
+        return false;
+    }
+
+    /** Lets all come again. */
+    void fail(String why) {
+        all.forEach(each -> fail(each.handled, why));
+        all.clear();
+    }
+
+    private static void fail(CompletableFuture<?> delivery, String why) {
+        delivery.completeExceptionally(new IllegalStateException(why));
+    }
+}

@@ -1,0 +1,153 @@
+package io.murmuration.consensus.internal.worker;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.internal.StashBufferImpl;
+import akka.actor.typed.scaladsl.ActorContext;
+import akka.actor.typed.scaladsl.StashBuffer;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Entities;
+import io.murmuration.consensus.EntityRef;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import scala.runtime.BoxedUnit;
+
+/**
+ * The stashes that the application fills in one actor, with their sizes at one moment. Akka tells
+ * nobody that a stash is created or used. But a behavior refers to its stash, so this follows the
+ * references, the nearest first.
+ */
+final class Stashes {
+
+    /** A behavior may also refer to all services of its application. */
+    private static final int MAX_OBJECTS = 1_000;
+
+    private static final int MAX_HANDLERS = 200;
+
+    private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
+    private static final String TYPED = Behavior.class.getPackageName();
+    private static final Field OWNER = AkkaStash.field(StashBufferImpl.class, "ctx");
+
+    private static final List<Class<?>> WITHOUT_STASH = List.of(
+            ActorRef.class, ActorContext.class, Origin.class, Coordination.class, Entities.class, EntityRef.class);
+
+    /** The fields that may lead to a stash. */
+    private static final ClassValue<List<Field>> WAYS = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            String name = type.getName();
+            if (name.startsWith("java.")
+                    || (name.startsWith(AKKA) && !name.startsWith(TYPED))
+                    || WITHOUT_STASH.stream().anyMatch(each -> each.isAssignableFrom(type))) {
+                return List.of();
+            }
+            List<Field> ways = new ArrayList<>(type.getSuperclass() == null ? List.of() : get(type.getSuperclass()));
+            try {
+                Stream.of(type.getDeclaredFields())
+                        .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                        .filter(field -> !field.getType().isPrimitive() && field.trySetAccessible())
+                        .forEach(ways::add);
+            } catch (LinkageError absent) {
+                // A library has a field whose class is optional.
+            }
+            return ways;
+        }
+    };
+
+    private final Map<StashBuffer<?>, Integer> sizes = new IdentityHashMap<>();
+
+    /** Finds the stashes of a behavior of this actor. */
+    Stashes(ActorContext<?> actor, Behavior<?> behavior) {
+        add(actor, behavior);
+    }
+
+    /** Adds those of a later behavior. They count as empty before. */
+    void follow(ActorContext<?> actor, Behavior<?> next) {
+        new Stashes(actor, next).sizes.keySet().forEach(stash -> sizes.putIfAbsent(stash, 0));
+    }
+
+    private void add(ActorContext<?> actor, Behavior<?> behavior) {
+        StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
+        if (ofEffects != null) {
+            sizes.put(ofEffects, ofEffects.size());
+        }
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
+        while (!open.isEmpty() && seen.size() < MAX_OBJECTS) {
+            Object each = open.poll();
+            if (each instanceof StashBufferImpl<?> stash) {
+                if (read(OWNER, stash) == actor) {
+                    sizes.put(stash, stash.size());
+                }
+            } else if (seen.add(each)) {
+                referredBy(each, open);
+            }
+        }
+    }
+
+    private static void referredBy(Object owner, ArrayDeque<Object> open) {
+        if (owner instanceof Optional<?> holder) {
+            holder.ifPresent(open::add);
+        } else if (owner instanceof AtomicReference<?> holder) {
+            Optional.ofNullable(holder.get()).ifPresent(open::add);
+        }
+        for (Field way : WAYS.get(owner.getClass())) {
+            Object next = read(way, owner);
+            // A builder has its handlers in an array or a list. The last is as near as the first.
+            if (next instanceof Object[] few && few.length <= MAX_HANDLERS) {
+                Stream.of(few).filter(Objects::nonNull).forEach(open::add);
+            } else if (next instanceof scala.collection.immutable.List<?> handlers
+                    && owner.getClass().getName().startsWith(TYPED)) {
+                handlers.foreach(open::add);
+            } else if (next != null) {
+                open.add(next);
+            }
+        }
+    }
+
+    private static @Nullable Object read(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns what was stashed for a message: itself or its wrapper; null if nothing was. */
+    @Nullable
+    Object addedFor(Object message) {
+        for (Map.Entry<StashBuffer<?>, Integer> before : sizes.entrySet()) {
+            AtomicReference<@Nullable Object> last = new AtomicReference<>();
+            each(before.getKey(), last::set);
+            if (last.get() == message || before.getKey().size() > before.getValue()) {
+                return last.get();
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether one of the stashes has this very object. */
+    boolean have(Object element) {
+        return sizes.keySet().stream().anyMatch(stash -> stash.exists(each -> AkkaStash.commandOf(each) == element));
+    }
+
+    private static void each(StashBuffer<?> stash, Consumer<Object> action) {
+        stash.foreach(element -> {
+            action.accept(AkkaStash.commandOf(element));
+            return BoxedUnit.UNIT;
+        });
+    }
+}

@@ -1,0 +1,298 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import akka.actor.typed.javadsl.StashBuffer;
+import akka.persistence.typed.PersistenceId;
+import akka.persistence.typed.javadsl.CommandHandler;
+import akka.persistence.typed.javadsl.EventHandler;
+import akka.persistence.typed.javadsl.EventSourcedBehavior;
+import io.murmuration.consensus.EntityContext;
+import io.murmuration.consensus.EntityRef;
+import io.murmuration.consensus.EntityType;
+import io.murmuration.consensus.Guards;
+import io.murmuration.consensus.WorkerEvent;
+import io.murmuration.testkit.junit.MurmurationTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A durable message in the stash of its entity is not handled yet. */
+@Tag("cluster")
+@MurmurationTest(nodes = 1, config = """
+        akka.persistence.journal.plugin = rows
+        akka.persistence.snapshot-store.plugin = akka.persistence.no-snapshot-store
+        akka.persistence.no-snapshot-store.plugin-dispatcher = akka.actor.default-dispatcher
+        rows.class = "io.murmuration.testkit.cluster.StopSignalTest$Journal"
+        rows.plugin-dispatcher = akka.actor.default-dispatcher
+        """)
+class StashedMessagesTest {
+
+    private final List<String> handled = new ArrayList<>();
+    private final List<WorkerEvent> events = new ArrayList<>();
+    private CompletableFuture<Boolean> work = new CompletableFuture<>();
+    private Function<EntityContext, Behavior<String>> behavior = this::loading;
+    private Cluster cluster;
+
+    @BeforeEach
+    void keep(Cluster started) {
+        cluster = started;
+    }
+
+    private EntityRef<String> ann() {
+        return cluster.node(1)
+                .coordination()
+                .entities(EntityType.of("account", String.class, 1, behavior::apply)
+                        .withListener(events::add))
+                .entity("ann");
+    }
+
+    private void pass(int seconds) {
+        cluster.time().advance(Duration.ofSeconds(seconds));
+    }
+
+    private void send(String... messages) {
+        for (String message : messages) {
+            cluster.await(ann().send(message));
+        }
+        pass(3);
+    }
+
+    private void tell(String message) {
+        ann().tell(message);
+        pass(3);
+    }
+
+    private Behavior<String> loading(EntityContext entity) {
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.receive(String.class)
+                        .onMessageEquals("loaded", () -> Guards.unstashAll(stash, ready(entity)))
+                        .onMessageEquals("loaded, unguarded", () -> stash.unstashAll(ready(entity)))
+                        .onMessageEquals("throw", StashedMessagesTest::fail)
+                        .onMessageEquals("give up", () -> {
+                            stash.clear();
+                            return Behaviors.stopped();
+                        })
+                        .onAnyMessage(message -> stash(stash, message))
+                        .build());
+    }
+
+    private static Behavior<String> stash(StashBuffer<String> stash, String message) {
+        stash.stash(message.startsWith("wrap") ? "[" + message + "]" : message);
+        return Behaviors.same();
+    }
+
+    private static Behavior<String> fail() {
+        throw new IllegalStateException("as the test wants");
+    }
+
+    private Behavior<String> ready(EntityContext entity) {
+        return Behaviors.receiveMessage(message -> {
+            handled.add(message);
+            if (message.equals("work")) {
+                entity.confirmAfter(work);
+            }
+            return message.equals("stop") ? Behaviors.stopped() : Behaviors.same();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"throw", "give up"})
+    void itComesAgainAfterAFailedLoad(String failure) {
+        send("wrap", "second");
+        tell(failure);
+        tell("loaded");
+
+        assertThat(handled).containsExactly("[wrap]", "second");
+    }
+
+    @Test
+    void itComesAgainAfterARestartByASupervisor() {
+        behavior = entity -> Behaviors.supervise(loading(entity)).onFailure(SupervisorStrategy.restart());
+        send("first", "second");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first", "second");
+    }
+
+    @Test
+    void itComesAgainAfterItsNodeHasStopped() {
+        send("first");
+        cluster.faults().crash(cluster.node(1));
+        cluster.faults().restart(cluster.node(1));
+        ann();
+        pass(20);
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"loaded", "loaded, unguarded"})
+    void itIsHandledOnceAfterASlowLoad(String end) {
+        send("first", "second");
+        pass(25);
+        tell(end);
+        pass(70);
+
+        assertThat(handled).containsExactly("first", "second");
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void itIsHandledOnceIfItStopsItsEntity() {
+        send("stop");
+        tell("loaded");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("stop");
+    }
+
+    @Test
+    void itComesAgainIfAnEarlierOneInTheStashStopsItsEntity() {
+        tell("stop");
+        send("first");
+        tell("loaded");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("stop", "first");
+    }
+
+    @Test
+    void itComesAgainIfItsWorkFails() {
+        send("work");
+        tell("loaded");
+        CompletableFuture<Boolean> first = work;
+        work = CompletableFuture.completedFuture(true);
+        first.completeExceptionally(new IllegalStateException("as the test wants"));
+        pass(20);
+
+        assertThat(handled).containsExactly("work", "work");
+    }
+
+    @Test
+    void aStashThatWaitsForALaterDurableMessageGetsIt() {
+        send("first", "loaded", "second");
+        pass(70);
+
+        assertThat(handled).containsExactly("first", "second");
+    }
+
+    record Service(@Nullable Service next) {}
+
+    private final class Account extends AbstractBehavior<String> {
+
+        private final Service services = Stream.iterate(new Service(null), Service::new)
+                .skip(5_000)
+                .findFirst()
+                .orElseThrow();
+        private final StashBuffer<String> stash;
+        private final EntityContext entity;
+
+        Account(ActorContext<String> context, StashBuffer<String> stash, EntityContext entity) {
+            super(context);
+            this.stash = stash;
+            this.entity = entity;
+        }
+
+        @Override
+        public Receive<String> createReceive() {
+            return newReceiveBuilder()
+                    .onMessageEquals("throw", () -> services.next() == null ? this : fail())
+                    .onMessageEquals("loaded", () -> Guards.unstashAll(stash, ready(entity)))
+                    .onAnyMessage(message -> stash(stash, message))
+                    .build();
+        }
+    }
+
+    @Test
+    void itComesAgainToAClassWithTimersAndManyOtherObjects() {
+        behavior = entity -> Behaviors.withTimers(timers ->
+                Behaviors.withStash(10, stash -> Behaviors.setup(context -> new Account(context, stash, entity))));
+        send("first");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainIfItHasCausedTheStashItself() {
+        behavior = entity -> Behaviors.receiveMessage(first -> Behaviors.withStash(10, stash -> {
+            stash.stash(first);
+            return Behaviors.receiveMessage(
+                    next -> next.equals("throw") ? fail() : Guards.unstashAll(stash, ready(entity)));
+        }));
+        send("first");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    private final class Gate extends EventSourcedBehavior<String, Integer, Integer> {
+
+        private boolean isOpen;
+
+        Gate() {
+            super(PersistenceId.ofUniqueId("gate"));
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public CommandHandler<String, Integer, Integer> commandHandler() {
+            return (state, command) -> {
+                if (command.equals("give up")) {
+                    return Effect().stop();
+                } else if (command.startsWith("open")) {
+                    isOpen = true;
+                    work.complete(command.equals("open"));
+                    return Effect().unstashAll();
+                } else if (!isOpen) {
+                    return Effect().stash();
+                }
+                // The journal fails at the event -1.
+                return Effect().persist(work.join() ? 1 : -1).thenRun(() -> handled.add(command));
+            };
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return Integer::sum;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"give up", "open without a database"})
+    void itComesAgainToAPersistentEntity(String failure) {
+        behavior = entity -> new Gate();
+        send("first", "second");
+        tell(failure);
+        work = new CompletableFuture<>();
+        tell("open");
+        pass(20);
+
+        assertThat(handled).containsExactly("first", "second");
+    }
+}
