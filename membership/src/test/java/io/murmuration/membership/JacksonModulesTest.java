@@ -58,7 +58,9 @@ class JacksonModulesTest {
             List<String> modules =
                     ConfigFactory.load(jars(reversed)).getStringList(ROOT + binding + ".jackson-modules");
 
-            assertThat(modules).hasSize(8).contains(OptionalScalaModule.class.getName());
+            assertThat(modules)
+                    .hasSize(binding.equals("jackson-json") ? 8 : 9)
+                    .contains(OptionalScalaModule.class.getName());
             for (String module : modules) {
                 assertThat(Class.forName(module)).isNotNull();
             }

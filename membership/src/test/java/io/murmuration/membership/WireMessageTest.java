@@ -9,11 +9,18 @@ import akka.serialization.Serializer;
 import akka.serialization.Serializers;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +81,29 @@ class WireMessageTest {
     @AfterEach
     void terminate() {
         system.terminate();
+    }
+
+    record Times(ZonedDateTime at, OffsetDateTime paid, Map<ZonedDateTime, String> keys) implements WireMessage {}
+
+    @Test
+    void aTimeKeepsItsZoneAndNodesOfMilestone4ExchangeItsInstant() throws IOException {
+        ZonedDateTime berlin = ZonedDateTime.parse("2027-01-01T00:30+01:00[Europe/Berlin]");
+        Times times = new Times(berlin, berlin.toOffsetDateTime(), Map.of(berlin, "due"));
+        ObjectMapper old = new ObjectMapper(new CBORFactory())
+                .registerModule(new JavaTimeModule())
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+        Serialization serialization = SerializationExtension.get(system);
+
+        byte[] bytes = serialization.serialize(times).get();
+
+        assertThat(serialization.deserialize(bytes, Times.class).get()).isEqualTo(times);
+        Times fromOld = serialization
+                .deserialize(old.writeValueAsBytes(times), Times.class)
+                .get();
+        for (Times read : List.of(old.readValue(bytes, Times.class), fromOld)) {
+            assertThat(List.of(read.at().toInstant(), read.paid().toInstant())).containsOnly(berlin.toInstant());
+            assertThat(read.keys().keySet()).map(ZonedDateTime::toInstant).containsExactly(berlin.toInstant());
+        }
     }
 
     @Test

@@ -2,38 +2,30 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import com.fasterxml.jackson.datatype.jsr310.ser.ZonedDateTimeSerializer;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 import io.murmuration.membership.UnreadablePayloadException;
 import io.murmuration.security.text.ShownText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Writes objects of one class as JSON, and reads them. No payload names a class: where a class asks
@@ -45,6 +37,7 @@ public final class JsonPayloads<T> {
     private static final int MAX_REASON_LENGTH = 300;
 
     private static final JsonMapper MAPPER = builder().addModules(modules()).build();
+    private static final Copies COPIES = new Copies(MAPPER);
 
     private final Class<T> type;
 
@@ -55,8 +48,7 @@ public final class JsonPayloads<T> {
                 new Jdk8Module(),
                 new JavaTimeModule(),
                 withoutClasses(),
-                withZones(),
-                new SimpleModule("SetsInOrder").addAbstractTypeMapping(Set.class, LinkedHashSet.class));
+                new ZonesAndOrder());
     }
 
     static JsonMapper.Builder builder() {
@@ -91,19 +83,6 @@ public final class JsonPayloads<T> {
         return type;
     }
 
-    /** Jackson's own feature for this would overrule the pattern of a {@code @JsonFormat}. */
-    private static SimpleModule withZones() {
-        return new SimpleModule("Zones")
-                .addSerializer(ZonedDateTime.class, new ZonedDateTimeSerializer(DateTimeFormatter.ISO_ZONED_DATE_TIME))
-                .addKeySerializer(ZonedDateTime.class, new JsonSerializer<>() {
-                    @Override
-                    public void serialize(ZonedDateTime key, JsonGenerator json, SerializerProvider provider)
-                            throws IOException {
-                        json.writeFieldName(DateTimeFormatter.ISO_ZONED_DATE_TIME.format(key));
-                    }
-                });
-    }
-
     private static SimpleModule withoutClasses() {
         return new SimpleModule("NoClasses")
                 .addDeserializer(Class.class, new Refusal<>())
@@ -130,7 +109,7 @@ public final class JsonPayloads<T> {
      *     with the classes of all its objects
      */
     public byte[] write(T value) {
-        try {
+        return refusing(() -> {
             ByteArrayOutputStream json = new ByteArrayOutputStream();
             WrittenClasses sent = write(type.cast(Objects.requireNonNull(value, "payload")), json);
             byte[] payload = json.toByteArray();
@@ -156,6 +135,30 @@ public final class JsonPayloads<T> {
                         + " with @JsonTypeInfo and @JsonSubTypes");
             });
             return payload;
+        });
+    }
+
+    /**
+     * Does the same, and also refuses an object whose collections or plain values would be read as
+     * other ones.
+     */
+    byte[] writeExactly(T value) {
+        return refusing(() -> {
+            byte[] payload = MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
+            COPIES.change(value, read(payload)).ifPresent(change -> {
+                throw new IllegalArgumentException(change);
+            });
+            return payload;
+        });
+    }
+
+    private interface Writing {
+        byte[] write() throws IOException;
+    }
+
+    private byte[] refusing(Writing writing) {
+        try {
+            return writing.write();
         } catch (UnreadablePayloadException e) {
             throw new IllegalArgumentException("no receiver could read this object, since " + e.getMessage(), e);
         } catch (JsonProcessingException e) {

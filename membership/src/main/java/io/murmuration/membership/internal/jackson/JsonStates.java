@@ -112,10 +112,10 @@ public final class JsonStates<T> {
     /**
      * Returns the JSON of a state.
      *
-     * @throws IllegalArgumentException as {@link JsonPayloads#write} does
+     * @throws IllegalArgumentException if it cannot be written, or would come back changed
      */
     public byte[] write(T state) {
-        return payloads.write(state);
+        return payloads.writeExactly(state);
     }
 
     /**

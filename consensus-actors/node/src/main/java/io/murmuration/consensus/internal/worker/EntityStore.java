@@ -167,9 +167,8 @@ final class EntityStore {
                     "a " + message.getClass().getName() + " is no "
                             + type.type().getName());
         }
-        EntityMessage.Packed packed = node.packing().pack(message, "", trace);
         // A message that cannot be read would fail only when its sender has long gone on.
-        node.packing().open(packed, type.type());
+        EntityMessage.Packed packed = node.packing().packExactly(message, type.type(), trace);
         return new Payload(packed.serializer(), packed.manifest(), trace, Bytes.wrap(packed.bytes()));
     }
 }

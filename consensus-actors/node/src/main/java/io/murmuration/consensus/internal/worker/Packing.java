@@ -13,7 +13,11 @@ import io.murmuration.consensus.internal.worker.EntityMessage.Outgoing;
 import io.murmuration.consensus.internal.worker.EntityMessage.Packed;
 import io.murmuration.consensus.internal.worker.EntityMessage.Plain;
 import io.murmuration.membership.SettingsReader;
+import io.murmuration.membership.internal.jackson.Copies;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Calls the serializers of the application. Whatever they throw fails only their message. */
 final class Packing {
@@ -56,6 +60,9 @@ final class Packing {
     private final Serialization serialization;
     private final int maxBytes;
 
+    /** By the id of the serializer. */
+    private final Map<Integer, Optional<Copies>> copies = new ConcurrentHashMap<>();
+
     Packing(ActorSystem<?> system) {
         config = system.settings().config();
         serialization = SerializationExtension.get(system);
@@ -85,6 +92,25 @@ final class Packing {
         }
         if (EntitySerializer.size(packed, name) > maxBytes) {
             throw new Refused(Reason.TOO_LARGE, tooLarge(message));
+        }
+        return packed;
+    }
+
+    /** Does the same for the store, and refuses a message that would not be read as it is. */
+    Packed packExactly(Object message, Class<?> type, String trace) throws Refused {
+        Packed packed = pack(message, "", trace);
+        Object copy = open(packed, type);
+        Optional<String> change;
+        try {
+            change = copies.computeIfAbsent(
+                            packed.serializer(), id -> Copies.of(serialization.findSerializerFor(message)))
+                    .flatMap(jackson -> jackson.change(message, copy));
+        } catch (Throwable e) {
+            change = Optional.of(
+                    "a " + message.getClass().getName() + " cannot be compared with its copy: " + describe(e));
+        }
+        if (change.isPresent()) {
+            throw new Refused(Reason.MALFORMED, change.get());
         }
         return packed;
     }

@@ -1,0 +1,330 @@
+package io.murmuration.membership.internal.jackson;
+
+import akka.actor.typed.ActorRef;
+import akka.serialization.Serializer;
+import akka.serialization.jackson.JacksonSerializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares an object with the copy that Jackson has read from its bytes, in the fields that Jackson
+ * writes. A collection may come back as another class that behaves in the same way. Thread-safe.
+ */
+public final class Copies {
+
+    /** A collection of one of these kinds must come back as one. */
+    private static final List<Class<?>> KINDS = List.of(
+            SortedMap.class,
+            SortedSet.class,
+            PriorityQueue.class,
+            PriorityBlockingQueue.class,
+            BlockingQueue.class,
+            EnumMap.class,
+            EnumSet.class,
+            LinkedHashMap.class,
+            LinkedHashSet.class,
+            Set.class);
+
+    private record Property(String name, AnnotatedMember member) {}
+
+    /**
+     * How the objects of a class are compared.
+     *
+     * @param properties null unless Jackson writes it field by field
+     * @param kinds the classes that the copy of a collection must have
+     */
+    private record Shape(@Nullable List<Property> properties, boolean hasEquals, List<Class<?>> kinds) {}
+
+    /** @param path from the object that was compared to the one that has changed */
+    private record Change(String path, String what) {
+
+        static Change of(String what) {
+            return new Change("", what);
+        }
+
+        Change below(String step) {
+            return new Change(step + path, what);
+        }
+    }
+
+    private final ObjectMapper mapper;
+    private final Map<Class<?>, Shape> shapes = new ConcurrentHashMap<>();
+
+    Copies(ObjectMapper mapper) {
+        this.mapper = mapper;
+    }
+
+    /** Returns nothing for a serializer that is not one of Akka's for Jackson. */
+    public static Optional<Copies> of(Serializer serializer) {
+        return serializer instanceof JacksonSerializer jackson
+                ? Optional.of(new Copies(jackson.objectMapper()))
+                : Optional.empty();
+    }
+
+    /** Returns the first field that has changed, and what to do about it. It shows no values. */
+    public Optional<String> change(Object original, Object copy) {
+        return Optional.ofNullable(new Walk().compare(original, copy))
+                .map(change ->
+                        original.getClass().getName() + change.path() + " would come back changed: " + change.what());
+    }
+
+    private Shape shapeOf(Class<?> type) {
+        Shape known = shapes.get(type);
+        return known != null ? known : shapes.computeIfAbsent(type, this::inspect);
+    }
+
+    private Shape inspect(Class<?> type) {
+        try {
+            JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+            return new Shape(
+                    writer instanceof BeanSerializerBase ? propertiesOf(type, writer) : null,
+                    type.getMethod("equals", Object.class).getDeclaringClass() != Object.class,
+                    kindsOf(type));
+        } catch (JsonMappingException | NoSuchMethodException e) {
+            // Only the serializer of its field can write it.
+            return new Shape(null, false, List.of());
+        }
+    }
+
+    /** Leaves out getters without a field, which may return anything. */
+    private List<Property> propertiesOf(Class<?> type, JsonSerializer<?> writer) {
+        Set<String> written = new HashSet<>();
+        writer.properties().forEachRemaining(each -> written.add(each.getName()));
+        List<Property> properties = new ArrayList<>();
+        for (BeanPropertyDefinition each : mapper.getSerializationConfig()
+                .introspect(mapper.constructType(type))
+                .findProperties()) {
+            AnnotatedMember member = each.hasField() ? each.getField() : each.getGetter();
+            if (member != null && written.contains(each.getName()) && hasField(type, each.getInternalName())) {
+                member.fixAccess(true);
+                properties.add(new Property(each.getInternalName(), member));
+            }
+        }
+        return properties;
+    }
+
+    private static boolean hasField(@Nullable Class<?> type, String name) {
+        return type != null
+                && (Stream.of(type.getDeclaredFields()).anyMatch(field -> name.equals(field.getName()))
+                        || hasField(type.getSuperclass(), name));
+    }
+
+    /** The subclass of a finished collection, such as a cache, has a behavior of its own. */
+    private static List<Class<?>> kindsOf(Class<?> type) {
+        Class<?> parent = type.getSuperclass();
+        boolean extendsFinished = parent != null
+                && parent.getName().startsWith("java.util.")
+                && !Modifier.isAbstract(parent.getModifiers())
+                && !type.getName().startsWith("java.");
+        return extendsFinished
+                ? List.of(type)
+                : KINDS.stream().filter(kind -> kind.isAssignableFrom(type)).toList();
+    }
+
+    private static @Nullable Class<?> orderOf(Object collection) {
+        Comparator<?> order = null;
+        if (collection instanceof SortedMap<?, ?> map) {
+            order = map.comparator();
+        } else if (collection instanceof SortedSet<?> set) {
+            order = set.comparator();
+        } else if (collection instanceof PriorityQueue<?> queue) {
+            order = queue.comparator();
+        } else if (collection instanceof PriorityBlockingQueue<?> queue) {
+            order = queue.comparator();
+        }
+        return order == null || order.equals(Comparator.naturalOrder()) ? null : order.getClass();
+    }
+
+    private static Change ofClass(Object original, Object copy, String remedy) {
+        return Change.of("a " + original.getClass().getName() + " is read as a "
+                + copy.getClass().getName() + "; " + remedy);
+    }
+
+    private static @Nullable Change ofKind(Object original, Object copy, Shape shape) {
+        for (Class<?> kind : shape.kinds()) {
+            if (!kind.isInstance(copy)) {
+                return ofClass(original, copy, "declare it as " + kind.getName() + ", or use a plain collection");
+            }
+        }
+        if (original instanceof IdentityHashMap) {
+            return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
+        } else if (orderOf(original) != orderOf(copy)) {
+            return Change.of("a comparator is not stored; use the natural order, or set it in the constructor");
+        } else if (original instanceof BlockingQueue<?> queue
+                && queue.remainingCapacity() != ((BlockingQueue<?>) copy).remainingCapacity()) {
+            return Change.of("the capacity of a queue is not stored; use an ArrayDeque");
+        }
+        return null;
+    }
+
+    private static @Nullable Change ofValue(Object original, Object copy, Shape shape) {
+        boolean isAlike = original.getClass() == copy.getClass();
+        // The equals of a URL asks a name server.
+        if (original instanceof URL ? isAlike : Objects.deepEquals(original, copy)) {
+            return null;
+        } else if (!isAlike) {
+            return ofClass(original, copy, "declare the field, element or key with its class");
+        }
+        return shape.hasEquals()
+                ? Change.of("the " + original.getClass().getName() + " that is read is not equal to it; give it a"
+                        + " format that keeps all of it")
+                : null;
+    }
+
+    /** One comparison. Each method returns null if nothing has changed. */
+    private final class Walk {
+
+        /** Objects with {@code @JsonIdentityInfo} may refer to each other. */
+        private final Map<Object, Object> seen = new IdentityHashMap<>(2);
+
+        @Nullable
+        Change compare(@Nullable Object original, @Nullable Object copy) {
+            if (original == copy || (original instanceof String && original.equals(copy))) {
+                return null;
+            } else if (original == null || copy == null) {
+                // A field that an older state lacks is null, whatever its type.
+                return Optional.empty().equals(copy)
+                        ? null
+                        : Change.of((copy == null ? "it is read as null" : "null is read as a value")
+                                + "; let the constructor and the annotations keep it");
+            } else if (original instanceof ActorRef || original instanceof akka.actor.ActorRef) {
+                return copy instanceof String ? ofClass(original, copy, "declare it as ActorRef") : null;
+            }
+            Shape shape = shapeOf(original.getClass());
+            List<Property> properties = shape.properties();
+            return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);
+        }
+
+        private @Nullable Change contents(Object original, Object copy, Shape shape) {
+            if (original instanceof Collection<?> first && copy instanceof Collection<?> second) {
+                Change change = ofKind(first, second, shape);
+                return change != null ? change : elements(first, second, first instanceof Set);
+            } else if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
+                Change change = ofKind(first, second, shape);
+                return change != null ? change : entries(first, second);
+            } else if (original instanceof Object[] first && copy instanceof Object[] second) {
+                return elements(Arrays.asList(first), Arrays.asList(second), false);
+            } else if (original instanceof Optional<?> first && copy instanceof Optional<?> second) {
+                return compare(first.orElse(null), second.orElse(null));
+            } else if (original instanceof AtomicReference<?> first && copy instanceof AtomicReference<?> second) {
+                return compare(first.get(), second.get());
+            }
+            return ofValue(original, copy, shape);
+        }
+
+        private @Nullable Change fields(Object original, Object copy, List<Property> properties) {
+            if (original.getClass() != copy.getClass()) {
+                return ofClass(
+                        original,
+                        copy,
+                        "declare it with its class, or name the subtypes with @JsonTypeInfo and @JsonSubTypes");
+            } else if (!(original instanceof Record) && seen.put(original, copy) == copy) {
+                return null;
+            }
+            for (Property each : properties) {
+                Change change =
+                        compare(each.member().getValue(original), each.member().getValue(copy));
+                if (change != null) {
+                    return change.below("." + each.name());
+                }
+            }
+            return null;
+        }
+
+        private @Nullable Change elements(Collection<?> original, Collection<?> copy, boolean isSet) {
+            if (original.size() != copy.size()) {
+                return ofSize(original.size(), copy.size());
+            }
+            Iterator<?> copies = !isSet || isInOrder(copy) ? copy.iterator() : partners(original, copy);
+            int index = 0;
+            for (Object each : original) {
+                Change change = compare(each, copies.next());
+                if (change != null) {
+                    return change.below("[" + index + "]");
+                }
+                index++;
+            }
+            return null;
+        }
+
+        private @Nullable Change entries(Map<?, ?> original, Map<?, ?> copy) {
+            if (original.size() != copy.size()) {
+                return ofSize(original.size(), copy.size());
+            }
+            Iterator<? extends Map.Entry<?, ?>> inOrder = copy.entrySet().iterator();
+            Iterator<?> keys = isInOrder(copy) ? null : partners(original.keySet(), copy.keySet());
+            for (Map.Entry<?, ?> each : original.entrySet()) {
+                Map.Entry<?, ?> next = inOrder.next();
+                Object key = keys == null ? next.getKey() : keys.next();
+                Change change = compare(each.getKey(), key);
+                if (change != null) {
+                    return Change.of("a key does not keep its class or its value; declare the class of the keys,"
+                            + " and mark the text of a key of your own with @JsonValue");
+                }
+                change = compare(each.getValue(), keys == null ? next.getValue() : copy.get(key));
+                if (change != null) {
+                    return change.below("[*]");
+                }
+            }
+            return null;
+        }
+    }
+
+    private static boolean isInOrder(Object copy) {
+        return copy instanceof LinkedHashSet || copy instanceof LinkedHashMap;
+    }
+
+    private static Change ofSize(int original, int copy) {
+        return Change.of(copy + " of its " + original + " elements are read; let elements and keys differ in"
+                + " what is written of them");
+    }
+
+    /** Returns the copy of each element in turn: the equal one, or else any of those left. */
+    private static Iterator<?> partners(Collection<?> originals, Collection<?> copies) {
+        Map<Object, Object> left = new HashMap<>();
+        copies.forEach(each -> left.put(each, each));
+        List<@Nullable Object> partners = new ArrayList<>();
+        originals.forEach(each -> partners.add(left.remove(each)));
+        Iterator<?> rest = left.values().iterator();
+        int index = 0;
+        for (Object each : originals) {
+            if (each != null && partners.get(index) == null && rest.hasNext()) {
+                partners.set(index, rest.next());
+            }
+            index++;
+        }
+        return partners.iterator();
+    }
+}

@@ -1,0 +1,190 @@
+package io.murmuration.membership.internal.jackson;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.LocalTime;
+import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A state comes back as it was saved, or is refused. */
+class CopiesTest {
+
+    record Any(Object value) {}
+
+    record Amount(Number value) {}
+
+    record Plain(Map<Integer, String> value) {}
+
+    record Hashed(HashSet<String> value) {}
+
+    record Many(Collection<String> value) {}
+
+    record Tasks(Queue<Integer> value) {}
+
+    record Sorted(TreeMap<Integer, String> value) {}
+
+    record Names(SortedSet<String> value) {}
+
+    record Days(Map<DayOfWeek, String> value) {}
+
+    record Keys(Map<Object, String> value) {}
+
+    record Maybe(Optional<Object> value) {}
+
+    record Renamed(@JsonProperty("v") Object value) {}
+
+    record Rounded(@JsonFormat(pattern = "HH:mm") LocalTime value) {}
+
+    record Article(String name) {}
+
+    record Stock(Map<Article, Integer> value) {}
+
+    record Shelf(@JsonValue String name) {}
+
+    record Reversed(TreeSet<Integer> value) {
+        Reversed {
+            TreeSet<Integer> sorted = new TreeSet<>(Comparator.reverseOrder());
+            sorted.addAll(value);
+            value = sorted;
+        }
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    static class Ring {
+        Ring next = this;
+        transient long cache = System.identityHashCode(this);
+    }
+
+    static class Mutable {
+        Object value = "";
+
+        Mutable with(Object next) {
+            value = next;
+            return this;
+        }
+    }
+
+    record Typed(
+            EnumMap<DayOfWeek, Long> days,
+            EnumSet<DayOfWeek> open,
+            Set<String> inOrder,
+            Map<Shelf, List<UUID>> shelves,
+            PriorityQueue<Integer> due,
+            BigDecimal money,
+            Optional<ZonedDateTime> at,
+            List<byte[]> bytes,
+            @JsonIgnore Object own) {}
+
+    private static final Map<Integer, String> TWO = Map.of(9, "a", 3, "b");
+
+    static Stream<Arguments> changed() {
+        return Stream.of(
+                Arguments.of(new Sorted(new TreeMap<>(Comparator.reverseOrder())), "comparator"),
+                Arguments.of(new Names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "comparator"),
+                Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
+                Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),
+                Arguments.of(new Plain(new IdentityHashMap<>()), "identity"),
+                Arguments.of(new Plain(new LinkedHashMap<>() {}), "plain collection"),
+                Arguments.of(new Days(new EnumMap<>(DayOfWeek.class)), "declare it as java.util.EnumMap"),
+                Arguments.of(new Hashed(new LinkedHashSet<>()), "declare it as java.util.LinkedHashSet"),
+                Arguments.of(new Many(new HashSet<>()), "declare it as java.util.Set"),
+                Arguments.of(new Any(Map.of("n", 5L)), "java.lang.Long is read as a java.lang.Integer"),
+                Arguments.of(new Any(List.of(new UUID(1, 2))), "java.util.UUID is read as a java.lang.String"),
+                Arguments.of(new Any(DayOfWeek.MONDAY), "with its class"),
+                Arguments.of(new Any(new int[1]), "with its class"),
+                Arguments.of(new Any(new Article("tea")), "@JsonSubTypes"),
+                Arguments.of(new Renamed(5L), "with its class"),
+                Arguments.of(new Mutable().with(5L), "with its class"),
+                Arguments.of(new Amount(new BigDecimal("1.10")), "with its class"),
+                Arguments.of(new Maybe(Optional.of(1.5f)), "with its class"),
+                Arguments.of(new Keys(Map.of(1, "a")), "a key"),
+                Arguments.of(new Stock(Map.of(new Article("tea"), 1)), "@JsonValue"),
+                Arguments.of(new Rounded(LocalTime.of(1, 2, 3)), "format"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changed")
+    void aStateThatWouldChangeIsRefusedWithItsFieldAndARemedy(Object state, String remedy) {
+        assertThatThrownBy(() -> json(state).write(state))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(state.getClass().getName() + ".value")
+                .hasMessageContaining(remedy);
+    }
+
+    static Stream<Object> kept() {
+        return Stream.of(
+                new Plain(TWO),
+                new Plain(new HashMap<>(TWO)),
+                new Plain(new LinkedHashMap<>(TWO)),
+                new Plain(new ConcurrentHashMap<>(TWO)),
+                new Sorted(new TreeMap<>(TWO)),
+                new Names(new TreeSet<>(Comparator.<String>naturalOrder())),
+                new Hashed(new HashSet<>(Arrays.asList("b", null, "a"))),
+                new Many(List.of("b", "a")),
+                new Tasks(new ArrayDeque<>(List.of(5, 1))),
+                new Reversed(new TreeSet<>(List.of(1, 2))),
+                new Any(Map.of("n", List.of(1, 1.5, "a", true, Long.MAX_VALUE))),
+                new Maybe(Optional.empty()),
+                new Ring(),
+                5L,
+                new Typed(
+                        new EnumMap<>(Map.of(DayOfWeek.MONDAY, 1L)),
+                        EnumSet.noneOf(DayOfWeek.class),
+                        new LinkedHashSet<>(List.of("c", "a", "b")),
+                        Map.of(new Shelf("top"), List.of(new UUID(1, 2))),
+                        new PriorityQueue<>(List.of(5, 1, 3)),
+                        new BigDecimal("1.10"),
+                        Optional.of(ZonedDateTime.parse("2027-01-01T00:30+01:00[Europe/Berlin]")),
+                        List.of(new byte[] {-1}),
+                        5L));
+    }
+
+    @ParameterizedTest
+    @MethodSource("kept")
+    void anotherOneIsSavedAgainAndAgain(Object state) {
+        JsonStates<Object> json = json(state);
+
+        byte[] saved = json.write(state);
+
+        assertThat(json.write(json.read(saved).state())).isEqualTo(saved);
+    }
+
+    @SuppressWarnings("unchecked") // it gets only this state
+    private static JsonStates<Object> json(Object state) {
+        return new JsonStates<>((Class<Object>) state.getClass());
+    }
+}
