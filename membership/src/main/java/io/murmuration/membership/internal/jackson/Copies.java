@@ -207,7 +207,7 @@ public final class Copies {
     private final class Walk {
 
         /** Objects with {@code @JsonIdentityInfo} may refer to each other. */
-        private final Map<Object, Object> seen = new IdentityHashMap<>(2);
+        private final IdentityHashMap<Object, Object> seen = new IdentityHashMap<>(2);
 
         @Nullable
         Change compare(@Nullable Object original, @Nullable Object copy) {

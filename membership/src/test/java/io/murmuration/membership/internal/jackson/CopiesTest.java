@@ -117,7 +117,7 @@ class CopiesTest {
                 Arguments.of(new Names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "comparator"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
                 Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),
-                Arguments.of(new Plain(new IdentityHashMap<>()), "identity"),
+                Arguments.of(new Keys(new IdentityHashMap<>()), "identity"),
                 Arguments.of(new Plain(new LinkedHashMap<>() {}), "plain collection"),
                 Arguments.of(new Days(new EnumMap<>(DayOfWeek.class)), "declare it as java.util.EnumMap"),
                 Arguments.of(new Hashed(new LinkedHashSet<>()), "declare it as java.util.LinkedHashSet"),

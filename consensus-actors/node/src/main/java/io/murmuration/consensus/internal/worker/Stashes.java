@@ -67,7 +67,7 @@ final class Stashes {
         }
     };
 
-    private final Map<StashBuffer<?>, Integer> sizes = new IdentityHashMap<>();
+    private final IdentityHashMap<StashBuffer<?>, Integer> sizes = new IdentityHashMap<>();
 
     /** Finds the stashes of a behavior of this actor. */
     Stashes(ActorContext<?> actor, Behavior<?> behavior) {
