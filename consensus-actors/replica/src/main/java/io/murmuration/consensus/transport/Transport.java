@@ -78,7 +78,7 @@ public interface Transport extends AutoCloseable {
     void identify(long clusterId);
 
     /** Tells the clients of a former cluster in each refusal that this node is transient. */
-    void markTransient();
+    default void markTransient() {}
 
     /**
      * Sends a packet, and connects if necessary. A packet that exceeds the limit of its queue is

@@ -10,6 +10,7 @@ import akka.cluster.Cluster;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
+import io.murmuration.membership.SettingsReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +37,7 @@ public final class ClusterFormation implements Extension {
             FormationSettings settings =
                     FormationSettings.from(system.settings().config());
             // A configuration for Akka's cluster is often used with the local provider, in tests.
-            boolean isAsked = system.settings().config().getBoolean(FormationSettings.ROOT + ".enabled");
+            boolean isAsked = SettingsReader.of(system.settings().config()).onOff(FormationSettings.ROOT + ".enabled");
             if (settings.enabled()
                     && (isAsked || system.classicSystem().settings().HasCluster())) {
                 start(system, settings);

@@ -36,7 +36,8 @@ record FormationSettings(boolean enabled, boolean recordOnly, Duration foundingD
                     + " do not include murmuration-artery.conf, or set it to off");
         }
         if (!enabled) {
-            return new FormationSettings(resolvesByLease(config), true, delay);
+            boolean records = resolvesByLease(config);
+            return new FormationSettings(records, records || recordOnly, delay);
         }
         return new FormationSettings(
                 true, recordOnly || !config.getList("akka.cluster.seed-nodes").isEmpty(), delay);
@@ -56,6 +57,6 @@ record FormationSettings(boolean enabled, boolean recordOnly, Duration foundingD
     }
 
     private static String text(Config config, String key) {
-        return config.hasPath(key) ? config.getString(key) : "";
+        return config.hasPath(key) ? SettingsReader.of(config).text(key) : "";
     }
 }

@@ -57,8 +57,7 @@ class StashedMessagesTest {
     private EntityRef<String> ann() {
         return cluster.node(1)
                 .coordination()
-                .entities(EntityType.of("account", String.class, 1, behavior)
-                        .withListener(events::add))
+                .entities(EntityType.of("account", String.class, 1, behavior).withListener(events::add))
                 .entity("ann");
     }
 

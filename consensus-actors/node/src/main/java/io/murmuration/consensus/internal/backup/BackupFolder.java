@@ -74,7 +74,8 @@ public final class BackupFolder implements BackupPlace {
 
     /**
      * Writes a backup to a temporary file, reads it back, renames it, and deletes the oldest
-     * backups beyond those to keep. Its name is the last in order, also if a clock was ahead before.
+     * backups beyond those to keep. Its name is the last in order, also if a clock was ahead
+     * before.
      *
      * @return its file
      */

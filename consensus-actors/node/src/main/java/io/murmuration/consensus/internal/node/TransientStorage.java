@@ -190,11 +190,12 @@ final class TransientStorage {
         Optional<Best> found = usable(former);
         ClusterRecord.Saved named = former == null ? null : former.backup();
         if (found.isEmpty() && named != null) {
-            // The backups may still be on their way, and those of an empty store would replace them.
+            // The backups may still be on their way, and those of an empty store would replace
+            // them.
             throw new IOException(
                     "the backup " + Objects.requireNonNull(backups).locate(named.file())
-                            + " is missing, and there is no other: put it back, or delete the record to begin with an empty"
-                            + " store");
+                            + " is missing, and there is no other: put it back, or delete the record to begin"
+                            + " with an empty store");
         }
         Origin origin = new Origin(
                 wallMicros,

@@ -60,7 +60,6 @@ record Headline(String state, String text, List<String> advice) {
             return new Headline(
                     BAD, "This node has not joined the cluster yet.", List.of("Its log says what it waits for."));
         }
-        List<String> dead = failed(view);
         Headline store = group == null ? null : ofStore(group, view);
         String lost = group == null ? "" : group.path("lost_majority").asText();
         if (!lost.isEmpty()) {
@@ -77,9 +76,12 @@ record Headline(String state, String text, List<String> advice) {
                     "This node hears from no other node" + (store == null || writes ? "." : ", and accepts no writes."),
                     List.of("See whether the others run, and whether its network lets UDP through."));
         }
-        if (store != null && store.state().equals(BAD)) {
-            return store;
-        }
+        return store != null && store.state().equals(BAD) ? store : ofMembers(view, group, store);
+    }
+
+    /** Judges a cluster whose store works, or of whose store this node knows nothing. */
+    private static Headline ofMembers(MembershipView view, @Nullable JsonNode group, @Nullable Headline store) {
+        List<String> dead = failed(view);
         List<String> advice = new ArrayList<>(store == null ? List.of() : store.advice());
         List<String> stopped = view.live().stream()
                 .filter(Part.STOPPED::isOf)
