@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -433,6 +434,23 @@ public final class NodeDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw new LogException(
                     place() + ": setting the log of group " + group + " aside failed: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Empties the folders with the former clusters of a transient node, apart from the last two.
+     * Such a node changes its cluster without a person, who would delete them.
+     */
+    @InternalApi
+    public void deleteOldAside() throws IOException {
+        List<String> whole = new ArrayList<>();
+        for (int number = 1; place.has(ASIDE + number); number++) {
+            if (place.has(ASIDE + number + "/" + NODE)) {
+                whole.add(ASIDE + number);
+            }
+        }
+        for (String each : whole.subList(0, Math.max(0, whole.size() - 2))) {
+            place.clear(each);
         }
     }
 

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The folders with the durable state of a node. */
 interface NodeStorage {
@@ -34,6 +36,9 @@ interface NodeStorage {
 
     /** Removes a folder if it is empty, and then its parents that are. */
     void removeEmpty(String folder) throws IOException;
+
+    /** Deletes all that is in a folder. The folder stays. */
+    void clear(String folder) throws IOException;
 
     /** A directory of the file system. */
     final class Real implements NodeStorage {
@@ -82,6 +87,15 @@ interface NodeStorage {
             while (!left.equals(directory) && new RealDisk(left).list().isEmpty()) {
                 Files.delete(left);
                 left = Objects.requireNonNull(left.getParent());
+            }
+        }
+
+        @Override
+        public void clear(String folder) throws IOException {
+            try (Stream<Path> all = Files.walk(directory.resolve(folder))) {
+                for (Path each : all.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
             }
         }
 
@@ -176,6 +190,12 @@ interface NodeStorage {
         @Override
         public void removeEmpty(String folder) {
             folders.computeIfPresent(folder, (key, disk) -> disk.list().isEmpty() ? null : disk);
+        }
+
+        @Override
+        public void clear(String folder) {
+            folders.keySet().removeIf(key -> isIn(key, folder));
+            folder(folder);
         }
 
         private static boolean isIn(String key, String folder) {

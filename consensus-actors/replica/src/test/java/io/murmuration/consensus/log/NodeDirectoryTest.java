@@ -216,6 +216,23 @@ class NodeDirectoryTest {
     }
 
     @Test
+    void aTransientNodeKeepsTheFilesOfItsLastTwoClusters() throws IOException {
+        try (NodeDirectory directory = open()) {
+            for (int cluster = 1; cluster <= 4; cluster++) {
+                directory.found(cluster, 0xa);
+                directory.logDisk("store");
+                directory.setAside("The cluster was replaced");
+                directory.deleteOldAside();
+            }
+            assertThat(directory.hasSetAside("store")).isFalse();
+        }
+        assertThat(List.of("aside-1", "aside-2"))
+                .allSatisfy(each -> assertThat(data().resolve(each)).isEmptyDirectory());
+        assertThat(data().resolve("aside-3/groups/store")).exists();
+        assertThat(data().resolve("aside-4/groups/store")).exists();
+    }
+
+    @Test
     void aResetNeedsForceAndForgetsAllButKeepsTheFiles() {
         assertThat(NodeDirectory.reset(data(), false)).contains("nothing to reset");
         try (NodeDirectory directory = open()) {
@@ -469,6 +486,11 @@ class NodeDirectoryTest {
 
         @Override
         public void removeEmpty(String name) {
+            throw new IllegalStateException(name);
+        }
+
+        @Override
+        public void clear(String name) {
             throw new IllegalStateException(name);
         }
     }

@@ -76,8 +76,17 @@ final class TransientStorage {
         } else if (directory.standing() instanceof Standing.Initialised) {
             directory.setAside(why);
             LOG.warn("log set aside: reason={}", directory.setAsideBecause());
+            deleteOldAside();
         }
         directory.discard();
+    }
+
+    private void deleteOldAside() {
+        try {
+            directory.deleteOldAside();
+        } catch (IOException e) {
+            LOG.warn("the files of former clusters were not deleted: reason={}", FileErrors.text(e));
+        }
     }
 
     /**
@@ -168,6 +177,7 @@ final class TransientStorage {
         try {
             ClusterRecovery.Recovered done =
                     ClusterRecovery.recover(directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()));
+            deleteOldAside();
             GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
             if (kind == GenerationNote.Kind.SEALED) {
                 return new Built(null, "", wallMicros);
