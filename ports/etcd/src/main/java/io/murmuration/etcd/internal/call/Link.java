@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** The way to the client of one call: a stream of gRPC, or a request of the gateway. */
 public interface Link {
 
+    /** A client that has read nothing for so long gives way to reads that wait. */
+    Duration STALL = Duration.ofSeconds(5);
+
     /** Returns the value of the call's metadata with this name in lower case. */
     @Nullable
     String metadata(String name);
@@ -52,6 +55,14 @@ public interface Link {
     /** Says whether all clients together have left so much unread that calls are dropped soon. */
     default boolean isCrowded() {
         return false;
+    }
+
+    /**
+     * Says whether it is crowded even without the clients that stall. This writes to their sockets,
+     * which may end any call.
+     */
+    default boolean isCrowdedByReaders() {
+        return isCrowded();
     }
 
     /** Stops or resumes reading requests. */

@@ -1,10 +1,12 @@
 package io.murmuration.etcd.internal.http;
 
+import io.murmuration.etcd.internal.call.Link;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,9 @@ final class ClientMemoryLimit {
 
         /** Ends the call and frees what it holds. */
         void drop();
+
+        /** Gives the socket what it has room for, which shows the progress of a slow client. */
+        default void writeNow() {}
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemoryLimit.class);
@@ -28,23 +33,48 @@ final class ClientMemoryLimit {
     /** A call that holds more is dropped first, while such calls hold most of the memory. */
     private static final long SMALL_BYTES = 16 << 10;
 
+    private record Progress(long nanos, long bytes) {}
+
     private final long mostBytes;
+    private final LongSupplier clock;
+
     /** In the order of their last progress. */
     private final Map<Holder, Long> held = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The large ones among them, in the same order. */
     private final Set<Holder> large = new LinkedHashSet<>();
 
+    /** Those that are not known to stall, in the same order. */
+    private final Map<Holder, Progress> moving = new LinkedHashMap<>();
+
     private long bytes;
+    private long movingBytes;
     private long largeBytes;
     private long dropped;
 
-    ClientMemoryLimit(long mostBytes) {
+    ClientMemoryLimit(long mostBytes, LongSupplier clock) {
+        this.clock = clock;
         this.mostBytes = mostBytes;
     }
 
     boolean isHalfFull() {
         return bytes > mostBytes / 2;
+    }
+
+    /** Leaves out the calls that stall: they are dropped when their memory is needed. */
+    boolean isHalfFullWithoutStalled() {
+        while (movingBytes > mostBytes / 2) {
+            Holder oldest = moving.keySet().iterator().next();
+            Progress last = Objects.requireNonNull(moving.get(oldest));
+            if (clock.getAsLong() - last.nanos() < Link.STALL.toNanos()) {
+                return true;
+            }
+            oldest.writeNow();
+            if (moving.remove(oldest, last)) {
+                movingBytes -= last.bytes();
+            }
+        }
+        return false;
     }
 
     /**
@@ -70,6 +100,10 @@ final class ClientMemoryLimit {
     private void note(Holder holder, long now) {
         long before = Objects.requireNonNullElse(now == 0 ? held.remove(holder) : held.put(holder, now), 0L);
         bytes += now - before;
+        movingBytes += now - (moving.remove(holder) == null ? 0 : before);
+        if (now > 0) {
+            moving.put(holder, new Progress(clock.getAsLong(), now));
+        }
         if (before > SMALL_BYTES) {
             large.remove(holder);
             largeBytes -= before;

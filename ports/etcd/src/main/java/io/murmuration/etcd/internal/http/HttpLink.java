@@ -228,14 +228,24 @@ abstract class HttpLink implements Link, ClientMemoryLimit.Holder, Exchange.Hand
     }
 
     @Override
-    public final long readBytes() {
+    public final void writeNow() {
         http.connection.writeNow();
+    }
+
+    @Override
+    public final long readBytes() {
+        writeNow();
         return readBytes;
     }
 
     @Override
     public final boolean isCrowded() {
         return port.backlog().isHalfFull();
+    }
+
+    @Override
+    public final boolean isCrowdedByReaders() {
+        return port.backlog().isHalfFullWithoutStalled();
     }
 
     @Override

@@ -43,7 +43,11 @@ public final class Listener {
     private Listener(Methods methods, long heapBytes, @Nullable LiveKeys keys, Supplier<CompletionStage<?>> leader) {
         int mostStreams = (int) Math.min(heapBytes >> 13, 100_000);
         port = new HttpLink.Port(
-                methods, new PortThread(loop), new ClientMemoryLimit(heapBytes / 8), new HashSet<>(), mostStreams);
+                methods,
+                new PortThread(loop),
+                new ClientMemoryLimit(heapBytes / 8, System::nanoTime),
+                new HashSet<>(),
+                mostStreams);
         this.leader = leader;
         router = new Router(port, keys);
         server = new PortSocket("etcd", (int) Math.min(heapBytes >> 15, 65_536), keys, this::accept);

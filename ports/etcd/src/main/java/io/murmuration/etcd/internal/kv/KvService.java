@@ -23,6 +23,7 @@ import io.murmuration.etcd.internal.proto.PutRequest;
 import io.murmuration.etcd.internal.proto.PutResponse;
 import io.murmuration.etcd.internal.proto.RangeRequest;
 import io.murmuration.etcd.internal.proto.TxnRequest;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,7 +50,10 @@ public final class KvService {
     /** While the port is crowded, a larger response needs a turn. */
     private static final int SMALL_BYTES = 16 << 10;
 
+    private static final Duration LOOK_FOR_ROOM = Duration.ofMillis(100);
+
     private final Headers headers;
+    private final Kv own;
 
     /** For a read that is whole in memory. It is copied three times on its way out. */
     private final long mostBytes;
@@ -65,6 +69,7 @@ public final class KvService {
     /** @param own for its timers */
     public KvService(Headers headers, Kv own, long heapBytes) {
         this.headers = headers;
+        this.own = own;
         mostBytes = Math.max(LEAST_BYTES, (heapBytes - SPARED_BYTES) / 8);
         inPieces = new LargeReadQueue((int) Math.max(1, Math.min(MOST_IN_PIECES, mostBytes / PIECES_BYTES)), own);
         inMemory = new LargeReadQueue(1, own);
@@ -150,23 +155,41 @@ public final class KvService {
     }
 
     /**
-     * @param large goes on with a first page that is too much to send at once, when it has a turn
+     * @param large goes on with a first page that is not the whole result, when it has a turn
      */
     private void read(Read read, LargeReadQueue turns, Consumer<EtcdStepResult> large) {
         EtcdCall call = read.call();
+        Consumer<EtcdStepResult> inTurn = first -> {
+            if (WholeRead.isCut(read.step(), first)) {
+                large.accept(first);
+            } else {
+                call.send(read.response().apply(first));
+                call.onDrain(call::end);
+                endWhenThereIsRoom(call);
+            }
+        };
         readFirstPage(read, first -> {
             Message whole =
                     WholeRead.isCut(read.step(), first) ? null : read.response().apply(first);
             if (whole != null
-                    && (whole.getSerializedSize() <= SMALL_BYTES || !call.link().isCrowded())) {
+                    && (whole.getSerializedSize() <= SMALL_BYTES || !call.link().isCrowdedByReaders())) {
                 call.send(whole);
                 call.end();
             } else if (turns.tryTake(call)) {
-                large.accept(first);
+                inTurn.accept(first);
             } else {
-                turns.await(call, () -> read.begin(large)); // A call that waits keeps no page.
+                turns.await(call, () -> read.begin(inTurn)); // A call that waits keeps no page.
             }
         });
+    }
+
+    /** A call whose response is unread keeps its turn only while the port is crowded. */
+    private void endWhenThereIsRoom(EtcdCall call) {
+        if (call.isFull() && call.link().isCrowdedByReaders()) {
+            own.timing().after(LOOK_FOR_ROOM, () -> call.execute(() -> endWhenThereIsRoom(call)));
+        } else {
+            call.end();
+        }
     }
 
     /** Many pages at once would fill the heap, and delay all other requests of the node. */

@@ -443,13 +443,43 @@ class PortTest {
 
     @Test
     void largeHoldersAreDroppedBeforeOlderSmallOnes() {
-        ClientMemoryLimit backlog = new ClientMemoryLimit(300_000);
+        ClientMemoryLimit backlog = new ClientMemoryLimit(300_000, () -> 0);
         List<String> dropped = new ArrayList<>();
 
         backlog.holds(() -> dropped.add("small"), 2_000);
         List.of("a", "b", "c").forEach(name -> backlog.holds(() -> dropped.add(name), 100_000));
 
         assertThat(dropped).containsExactly("a");
+    }
+
+    @Test
+    void holdersThatStallHoldUpNoReadAndAreDroppedOnlyForRoom() {
+        long[] nanos = {0};
+        ClientMemoryLimit backlog = new ClientMemoryLimit(300_000, () -> nanos[0]);
+        List<String> dropped = new ArrayList<>();
+        ClientMemoryLimit.Holder slow = new ClientMemoryLimit.Holder() {
+            @Override
+            public void drop() {
+                dropped.add("slow");
+            }
+
+            @Override
+            public void writeNow() {
+                backlog.holds(this, 90_000);
+            }
+        };
+        backlog.holds(slow, 100_000);
+        backlog.holds(() -> dropped.add("deaf"), 100_000);
+        assertThat(backlog.isHalfFullWithoutStalled()).isTrue();
+
+        nanos[0] += Duration.ofSeconds(5).toNanos();
+
+        assertThat(backlog.isHalfFullWithoutStalled()).isFalse();
+        backlog.holds(() -> dropped.add("new"), 100_000);
+        assertThat(backlog.isHalfFullWithoutStalled()).isTrue();
+        assertThat(dropped).isEmpty();
+        backlog.holds(() -> dropped.add("newer"), 100_000);
+        assertThat(dropped).containsExactly("deaf");
     }
 
     private static Buffer http2Frame(int type, int flags, int stream, Buffer payload) {

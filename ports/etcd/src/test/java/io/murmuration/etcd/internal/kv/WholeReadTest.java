@@ -167,6 +167,38 @@ class WholeReadTest {
         assertThat(keys(clients.get(0).await(0))).containsExactly("a");
     }
 
+    private MemoryPort.Client<RangeResponse> readInACrowd(boolean reads) {
+        MemoryPort.Client<RangeResponse> client = port.open("etcdserverpb.KV/Range", Map.of());
+        client.crowded = true;
+        client.full(!reads);
+        client.request(KvClient.parse("key: 'a'", RangeRequest.class)).endRequests();
+        cluster.time().advance(Duration.ofMillis(20));
+        return client;
+    }
+
+    @Test
+    void clientsThatDoNotReadKeepNoTurnOnceThePortHasRoom() {
+        writeMoreThanItsShare();
+        var deaf = IntStream.range(0, 10).mapToObj(i -> readInACrowd(false)).toList();
+        MemoryPort.Client<RangeResponse> other = readInACrowd(true);
+        assertThat(other.ended).isNotDone();
+
+        deaf.forEach(client -> client.crowded = false);
+
+        assertThat(keys(other.await(0))).containsExactly("a");
+        assertThat(deaf).allMatch(client -> cluster.await(client.ended) == null);
+    }
+
+    @Test
+    void aNewReadDoesNotWaitForAllClientsBeforeItThatDoNotRead() {
+        writeMoreThanItsShare();
+        var deaf = IntStream.range(0, 6).mapToObj(i -> beginToRead(false)).toList();
+
+        assertThat(beginToRead(true).await(0).getKvsCount()).isEqualTo(7);
+
+        assertThat(deaf).filteredOn(client -> client.ended.isDone()).hasSizeLessThan(3);
+    }
+
     @Test
     void manyListsAtOnceAreAllAnswered() {
         etcd.put("a", 1);
