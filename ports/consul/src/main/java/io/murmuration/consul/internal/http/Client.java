@@ -43,6 +43,9 @@ final class Client extends ChannelInboundHandlerAdapter {
     /** A client that sends or takes no byte of a request or answer for so long is gone. */
     private static final Duration STALLED = Duration.ofSeconds(60);
 
+    /** After so long, it gives way to another client that finds no room. */
+    private static final Duration GIVES_WAY = Duration.ofSeconds(5);
+
     private static final Duration IDLE = Duration.ofMinutes(10);
 
     /** Terraform splits its state when it reads "too large". */
@@ -127,7 +130,7 @@ final class Client extends ChannelInboundHandlerAdapter {
     }
 
     /** One request and its answer. */
-    private final class Call implements Exchange.Handler {
+    private final class Call implements Exchange.Handler, ClientMemory.Holder {
 
         private final Exchange http;
         private final CompletableFuture<Void> gone = new CompletableFuture<>();
@@ -136,14 +139,39 @@ final class Client extends ChannelInboundHandlerAdapter {
         private @Nullable Body sent;
         private int part;
         private int offset;
+        private long progressNanos;
 
         Call(Exchange http) {
             this.http = http;
         }
 
+        private void progressed() {
+            connection.expireIn(STALLED);
+            progressNanos = connection.channel.eventLoop().ticker().nanoTime();
+            memory.progressed(this);
+        }
+
+        @Override
+        public boolean isStalled() {
+            return connection.channel.eventLoop().ticker().nanoTime() - progressNanos >= GIVES_WAY.toNanos();
+        }
+
+        @Override
+        public void writeNow() {
+            connection.writeNow();
+        }
+
+        @Override
+        public String drop() {
+            String host = connection.host();
+            connection.abort();
+            http.closed(); // Netty reports the end only in a later task
+            return host;
+        }
+
         @Override
         public void data(byte[] bytes) {
-            connection.expireIn(STALLED);
+            progressed();
             if (takenBytes + bytes.length > BODY_BYTES) {
                 http.refuse(413, TOO_LARGE);
             } else if (!memory.take(bytes.length, takenBytes + bytes.length)) {
@@ -158,6 +186,7 @@ final class Client extends ChannelInboundHandlerAdapter {
         public void requestEnded() {
             connection.served();
             connection.neverExpire();
+            memory.forget(this);
             CompletionStage<Answer> answer;
             try {
                 QueryStringDecoder target = new QueryStringDecoder(http.uri, StandardCharsets.UTF_8, true, 1_024, true);
@@ -187,6 +216,7 @@ final class Client extends ChannelInboundHandlerAdapter {
             connection.expireIn(STALLED);
             if (memory.take(answer.body())) {
                 sent = answer.body();
+                progressed();
                 http.head(answer.status(), answer.headers(), answer.body().size());
                 write(answer.body());
             } else {
@@ -213,8 +243,10 @@ final class Client extends ChannelInboundHandlerAdapter {
                 memory.freePiece(most);
                 if (!written.isSuccess()) {
                     connection.abort();
-                } else if (!isLast) {
-                    connection.expireIn(STALLED);
+                } else if (isLast) {
+                    memory.forget(this);
+                } else {
+                    progressed();
                     thread.execute(() -> write(body)); // other connections have their turn in between
                 }
             });
@@ -228,6 +260,7 @@ final class Client extends ChannelInboundHandlerAdapter {
 
         @Override
         public void closed() {
+            memory.forget(this);
             freeRequest();
             // A request is at least two messages: its head, and the end of its body.
             freeHeads(headBytes * 2 / (server.waitingMessages() + 2));

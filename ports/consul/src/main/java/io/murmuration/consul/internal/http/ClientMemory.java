@@ -2,9 +2,31 @@ package io.murmuration.consul.internal.http;
 
 import io.murmuration.consul.internal.call.Body;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Counts the heap that unfinished requests and unsent answers take. */
+/**
+ * Counts the heap that unfinished requests and unsent answers take. When there is no room, clients
+ * that stall are dropped, the longest stalled first.
+ */
 final class ClientMemory {
+
+    /** An exchange that waits for its client. */
+    interface Holder {
+
+        boolean isStalled();
+
+        /** Gives the socket what it has room for, which shows the progress of a slow client. */
+        void writeNow();
+
+        /** Closes the connection and frees what the exchange holds. Returns the client's host. */
+        String drop();
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
+
     /**
      * Requests and answers of this size are always taken: the number of connections bounds them.
      */
@@ -22,7 +44,11 @@ final class ClientMemory {
     /** How many connections send each body. */
     private final IdentityHashMap<Body, Integer> sending = new IdentityHashMap<>();
 
+    /** In the order of their last progress. */
+    private final Set<Holder> holders = new LinkedHashSet<>();
+
     private long used;
+    private long dropped;
 
     ClientMemory(long limit) {
         this.limit = limit;
@@ -33,11 +59,39 @@ final class ClientMemory {
      * none.
      */
     boolean take(long bytes, long total) {
-        if (total > SMALL && used > 0 && used + bytes > limit) {
-            return false;
+        while (total > SMALL && used > 0 && used + bytes > limit) {
+            Holder oldest = holders.isEmpty() ? null : holders.iterator().next();
+            if (oldest == null || !oldest.isStalled()) {
+                return false;
+            }
+            oldest.writeNow();
+            if (oldest.isStalled()) {
+                drop(oldest);
+            }
         }
         used += bytes;
         return true;
+    }
+
+    private void drop(Holder holder) {
+        forget(holder);
+        String client = holder.drop();
+        if (Long.bitCount(++dropped) == 1) {
+            LOG.warn(
+                    "connection at Consul's port closed, it stalls and others need its memory: client={} dropped={}",
+                    client,
+                    dropped);
+        }
+    }
+
+    void progressed(Holder holder) {
+        holders.remove(holder);
+        holders.add(holder);
+    }
+
+    /** The exchange does not wait for its client any more. */
+    void forget(Holder holder) {
+        holders.remove(holder);
     }
 
     /**
