@@ -544,24 +544,34 @@ export class Keys {
 
 /** Returns a form that changes a key, unless somebody else has changed it meanwhile. */
 function editor(key, entry, reload) {
-  let revision = entry?.mod_revision ?? 0;
-  const area = element('textarea', {rows: 8, cols: 60}, entry?.value ?? '');
-  const load = async () => {
-    const now = (await get('/kv', {key})).entries[0];
+  let revision;
+  let lineEnd;
+  const area = element('textarea', {rows: 8, cols: 60});
+  const note = element('p');
+  // A textarea makes LF of every line end. A value that would not come back the same is refused.
+  const show = (now) => {
+    const value = now ? now.value : '';
     revision = now?.mod_revision ?? 0;
-    area.value = now?.value ?? '';
+    lineEnd = value?.includes('\r\n') ? '\r\n' : '\n';
+    area.value = value ?? '';
+    const refused = area.value.replaceAll('\n', lineEnd) !== value;
+    area.disabled = saving.disabled = refused;
+    note.textContent = refused ? `This value cannot be edited here: it ${
+      value === undefined ? 'is not UTF-8' : 'has a lone CR or mixed line ends'}. Use the command kv put.` : '';
   };
+  const load = async () => show((await get('/kv', {key})).entries[0]);
   const save = async () => {
-    const answer = await change('PUT', '/kv', {key, if_revision: revision}, area.value);
+    const answer = await change('PUT', '/kv', {key, if_revision: revision}, area.value.replaceAll('\n', lineEnd));
     if (!answer.succeeded) {
       throw new Error('The key has been changed since you opened it. Load the current value first.');
     }
     revision = answer.revision;
   };
-  return element('form', {onsubmit: (event) => event.preventDefault()}, element('label', {}, 'New value', area),
-      button('Save', `Save ${key}?`, save, reload),
+  const saving = button('Save', `Save ${key}?`, save, reload);
+  show(entry);
+  return element('form', {onsubmit: (event) => event.preventDefault()}, element('label', {}, 'New value', area), saving,
       button('Delete', `Delete ${key}?`, () => change('DELETE', '/kv', {key}), reload),
-      button('Load the current value', 'Replace what you have typed by the current value?', load, reload));
+      button('Load the current value', 'Replace what you have typed by the current value?', load, reload), note);
 }
 
 function present(parameters) {
@@ -572,6 +582,23 @@ function address(parameters) {
   return `#keys?${new URLSearchParams(present(parameters))}`;
 }
 
+const MOST_INDENTS = 40;
+
+/** Changes only the white space of valid JSON. Parsed, it would lose digits and repeated fields. */
+function indented(json) {
+  let depth = 0;
+  const line = (step) => `\n${'  '.repeat(Math.min(depth += step, MOST_INDENTS))}`;
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\],:]|\s+/g, (token) => {
+    switch (token) {
+      case '{': case '[': return token + line(1);
+      case '}': case ']': return line(-1) + token;
+      case ',': return token + line(0);
+      case ':': return ': ';
+      default: return token.startsWith('"') ? token : token.replace(/\s/g, '');
+    }
+  });
+}
+
 function formatted(entry, form) {
   if (form === 'hex') {
     const raw = entry.value === undefined ? decoded(entry.value_base64)
@@ -580,7 +607,8 @@ function formatted(entry, form) {
   }
   if (form === 'json') {
     try {
-      return JSON.stringify(JSON.parse(entry.value), null, 2);
+      JSON.parse(entry.value);
+      return indented(entry.value);
     } catch (notJson) {
       return `This is no JSON: ${notJson.message}`;
     }

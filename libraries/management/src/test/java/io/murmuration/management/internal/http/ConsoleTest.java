@@ -347,6 +347,58 @@ class ConsoleTest extends InBrowser {
     }
 
     @Test
+    void aValueAsJsonHasItsNumbersAndFieldsAsTheyAreStored() {
+        String stored = "{\"id\":1234567890123456789, \"2\":[1.10,1e999,-0,{ }],\"id\":\"a\\\", [b\"}";
+        get(Coordination.get(service).kv().put("exact", stored));
+        open(store + "/console#keys?key=exact&form=json");
+        await("\"id\"");
+
+        assertThat(browser.findElement(By.tagName("pre")).getText()).isEqualTo("""
+                {
+                  "id": 1234567890123456789,
+                  "2": [
+                    1.10,
+                    1e999,
+                    -0,
+                    {}
+                  ],
+                  "id": "a\\", [b"
+                }""");
+    }
+
+    @Test
+    void saveKeepsTheBytesThatWereNotEditedOrRefuses() {
+        ActorSystem<Void> writing = service("murmuration.management.console = write");
+        try {
+            Kv kv = Coordination.get(writing).kv();
+            String stored = "\ufeffa\0\r\nb\r\n";
+            get(kv.put("file", stored));
+            open("http://127.0.0.1:" + get(Management.get(writing).start()).getPort() + "/console#keys?key=file");
+            type(Keys.chord(Keys.CONTROL, Keys.END) + "c\n");
+            press("Save");
+            await("version 2");
+            assertThat(text(kv, "file")).isEqualTo(stored + "c\r\n");
+
+            for (Bytes value : List.of(Bytes.of("a\rb"), Bytes.of("a\r\nb\n"), Bytes.wrap(new byte[] {-1}))) {
+                get(kv.commit(Txn.of(new Op.Put(Bytes.of("file"), value, 0, false))));
+                press("Load the current value");
+                await("cannot be edited here");
+                assertThat(browser.findElement(By.xpath("//button[.='Save']")).isEnabled())
+                        .isFalse();
+
+                get(kv.put("file", "plain"));
+                press("Load the current value");
+                Awaitility.await("the editor")
+                        .atMost(PATIENCE)
+                        .until(browser.findElement(By.xpath("//button[.='Save']"))::isEnabled);
+            }
+        } finally {
+            writing.terminate();
+            writing.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    @Test
     void whoIsLoggedInIsShownUntilTheLoginEnds(@TempDir Path own) throws IOException {
         Instant now = Instant.now();
         Path keys = own.resolve("alpha.keys");
