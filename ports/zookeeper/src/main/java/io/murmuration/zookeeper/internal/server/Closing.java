@@ -19,7 +19,7 @@ public enum Closing {
     TOO_LARGE("a request has more than 1,048,575 bytes"),
     CONNECTIONS("this node has as many connections as murmuration.zookeeper.max-connections allows"),
     FILES(OpenFiles.USED_UP),
-    BUFFERS("the port's share of the heap for requests and answers is used up, and this connection had the most"),
+    BUFFERS("the heap for the port's requests and answers is used up, and this connection stalled or had the most"),
     WATCHES("the port's share of the heap for watches is used up"),
     REFUSED("the client is not admitted"),
     FAILED("the port has failed");

@@ -107,6 +107,11 @@ public final class Connection {
     /** Whether the client has closed its side. */
     boolean isInputOver;
 
+    /** Whether the socket has left some of the output, and since when it has taken none. */
+    boolean isBlocked;
+
+    long blockedNanos;
+
     boolean isReady;
     boolean isReading = true;
 

@@ -21,6 +21,9 @@ final class Connections {
     /** Each reason for closing or refusing is logged once in this time. */
     private static final long QUIET_NANOS = 10_000_000_000L;
 
+    /** A client that has read nothing for so long gives way to the others. */
+    private static final long STALL_NANOS = 5_000_000_000L;
+
     private final Server.Effects effects;
     private final long maxBytes;
     private final Map<Long, Connection> byNumber = new LinkedHashMap<>();
@@ -92,9 +95,10 @@ final class Connections {
     }
 
     /**
-     * Closes the connections that take the most, until all fit. The one that has last got an answer
-     * of half the limit or more does not count: what the tree has accepted can be read. The limit
-     * is twice as high while clients return, as those of a failed node ask for everything at once.
+     * Closes the connections that take the most, stalled ones first, until all fit. The one that
+     * has last got an answer of half the limit or more does not count: what the tree has accepted
+     * can be read. The limit is twice as high while clients return, as those of a failed node ask
+     * for everything at once.
      */
     void fit() {
         long limit = returning > 0 ? 2 * maxBytes : maxBytes;
@@ -102,12 +106,21 @@ final class Connections {
             all().forEach(Connection::dropEmptyBuffers);
         }
         while (heapBytes - sparedBytes() > limit) {
+            long now = effects.nowNanos();
             Connection largest = all().stream()
-                    .max(Comparator.comparingLong(each -> each.heapBytes() - (each == spared ? sparedBytes() : 0)))
+                    .max(Comparator.comparing((Connection each) -> isStalled(each, now))
+                            .thenComparingLong(each -> each.heapBytes() - (each == spared ? sparedBytes() : 0)))
                     .orElseThrow();
             largest.strikes = 1;
             close(largest, Closing.BUFFERS, "");
         }
+    }
+
+    private boolean isStalled(Connection connection, long now) {
+        return connection != spared
+                && connection.stage != Stage.CLOSED
+                && connection.isBlocked
+                && now - connection.blockedNanos >= STALL_NANOS;
     }
 
     /** A request has been answered, which may have taken much. */

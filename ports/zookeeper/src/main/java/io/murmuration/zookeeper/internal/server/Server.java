@@ -198,6 +198,10 @@ public final class Server implements ZnodeListener {
             ByteBuffer bytes = connection.output.peek();
             connection.link.write(bytes);
             connection.output.skip(bytes.position());
+            if (bytes.position() > 0 || !connection.isBlocked) {
+                connection.blockedNanos = effects.nowNanos();
+            }
+            connection.isBlocked = connection.output.size() > 0;
             ownEffort += WRITING_EFFORT + bytes.position() / 256;
         }
         boolean isIdle = connection.stage == Stage.OPEN && connection.writes() == 0 && !hasRequest(connection);

@@ -87,6 +87,26 @@ class ServerLimitsTest {
     }
 
     @Test
+    void clientsThatDoNotReadAreClosedBeforeOneWithALargerAnswer() {
+        for (int size : List.of(120_000, 200_000)) {
+            String path = ann.create("/" + size, TestClient.PERSISTENT);
+            ann.ask(Types.SET_DATA, TestClient.change(path, "x".repeat(size), -1));
+        }
+        List<TestClient> deaf = Stream.generate(port::connect).limit(3).toList();
+        for (TestClient client : deaf) {
+            client.reads = false;
+            client.send(Types.GET_DATA, TestClient.read("/120000", false));
+        }
+        cluster.time().advance(Duration.ofSeconds(6));
+        assertThat(deaf).as("while there is room").noneMatch(client -> client.isClosed);
+
+        assertThat(ann.ask(Types.GET_DATA, TestClient.read("/200000", false))).isNotNull();
+
+        cluster.await("one is closed", () -> deaf.stream().anyMatch(client -> client.isClosed));
+        assertThat(port.server.figures().closed()).containsEntry(Closing.BUFFERS, 1L);
+    }
+
+    @Test
     void aClientThatHasMovedLongAgoTakesNothingMoreOfTheReserve() {
         TestClient moved = stranded().moveTo(port);
         passTimeOut(ann, moved);
