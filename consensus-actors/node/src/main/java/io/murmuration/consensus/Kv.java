@@ -311,18 +311,8 @@ public final class Kv {
      * client thread and must not block there.
      */
     public WatchHandle watch(WatchSpec spec, Consumer<WatchEvent> watcher) {
-        return watch(spec, watcher, ClientActor.Watch.Kind.USUAL);
-    }
-
-    /** Does the same, but the watch ends when it is answered again after a lost connection. */
-    @InternalApi
-    public WatchHandle watchUnbroken(WatchSpec spec, Consumer<WatchEvent> watcher) {
-        return watch(spec, watcher, ClientActor.Watch.Kind.UNBROKEN);
-    }
-
-    private WatchHandle watch(WatchSpec spec, Consumer<WatchEvent> watcher, ClientActor.Watch.Kind kind) {
         WatchHandle handle = new WatchHandle(groupClient.group(), groupClient.client(), watcher);
-        groupClient.client().accept(new ClientActor.Watch(groupClient.group(), spec, handle, kind));
+        groupClient.client().accept(new ClientActor.Watch(groupClient.group(), spec, handle, false));
         return handle;
     }
 

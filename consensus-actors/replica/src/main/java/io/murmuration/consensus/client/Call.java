@@ -336,12 +336,6 @@ abstract sealed class Call {
         /** Whether it follows the leader. */
         boolean atLeader;
 
-        /** Whether it ends when a second try is answered. */
-        boolean unbroken;
-
-        /** The id of the last try that was answered; 0 = none. */
-        long answeredBy;
-
         Watch(long id, WatchSpec spec) {
             super(id, Route.NEAREST, 0);
             this.spec = spec;

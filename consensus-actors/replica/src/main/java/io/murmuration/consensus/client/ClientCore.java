@@ -267,14 +267,6 @@ public final class ClientCore {
         return id;
     }
 
-    /** Does what {@link #watch} does, but the watch ends where it would go on after a break. */
-    public long watchUnbroken(WatchSpec spec, long nowNanos) {
-        before(nowNanos);
-        long id = requestRetrier.nextId();
-        watches.openUnbroken(id, spec, nowNanos);
-        return id;
-    }
-
     /** Cancels a watch: its last event is {@code Ended}. */
     public void cancelWatch(long watch, long nowNanos) {
         before(nowNanos);

@@ -13,6 +13,7 @@ package io.murmuration.consensus.client;
  * @param maxWaiting limit of pending calls, watches included; further calls are rejected, except
  *     that as many again may release something or close sessions
  * @param endsSessionsOnCrash whether the sessions of this process end when its port refuses
+ * @param fixedEndpoints whether a redirect is followed only to an endpoint that the client was given
  */
 public record ClientSettings(
         long firstBackoffNanos,
@@ -22,7 +23,8 @@ public record ClientSettings(
         double driftRatio,
         double suspectRatio,
         int maxWaiting,
-        boolean endsSessionsOnCrash) {
+        boolean endsSessionsOnCrash,
+        boolean fixedEndpoints) {
 
     public static final ClientSettings DEFAULT =
             new ClientSettings(5_000_000, 500_000_000, 1_000_000_000, 30_000, 0.05, 0.5, 65_536);
@@ -47,6 +49,28 @@ public record ClientSettings(
         }
     }
 
+    /** Creates settings with which a client follows every redirect. */
+    public ClientSettings(
+            long firstBackoffNanos,
+            long maxBackoffNanos,
+            long attemptNanos,
+            long sessionTtlMillis,
+            double driftRatio,
+            double suspectRatio,
+            int maxWaiting,
+            boolean endsSessionsOnCrash) {
+        this(
+                firstBackoffNanos,
+                maxBackoffNanos,
+                attemptNanos,
+                sessionTtlMillis,
+                driftRatio,
+                suspectRatio,
+                maxWaiting,
+                endsSessionsOnCrash,
+                false);
+    }
+
     /** Creates settings with which no crash ends a session. */
     public ClientSettings(
             long firstBackoffNanos,
@@ -65,5 +89,19 @@ public record ClientSettings(
                 suspectRatio,
                 maxWaiting,
                 false);
+    }
+
+    /** Returns a copy with another {@link #fixedEndpoints}. */
+    public ClientSettings withFixedEndpoints(boolean fixed) {
+        return new ClientSettings(
+                firstBackoffNanos,
+                maxBackoffNanos,
+                attemptNanos,
+                sessionTtlMillis,
+                driftRatio,
+                suspectRatio,
+                maxWaiting,
+                endsSessionsOnCrash,
+                fixed);
     }
 }

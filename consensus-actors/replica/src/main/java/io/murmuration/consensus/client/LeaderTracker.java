@@ -54,6 +54,11 @@ final class LeaderTracker {
         return known.size();
     }
 
+    /** Returns whether {@link #setEndpoints} has named this endpoint. */
+    boolean isGiven(String name) {
+        return known.stream().anyMatch(endpoint -> endpoint.name.equals(name));
+    }
+
     Endpoint endpoint(String name) {
         Endpoint endpoint = all.get(name);
         if (endpoint == null) {

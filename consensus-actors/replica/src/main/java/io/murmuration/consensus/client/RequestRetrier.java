@@ -312,12 +312,21 @@ final class RequestRetrier {
         }
     }
 
+    /** Behind a gateway, the address that a replica names may lead to a stranger. */
+    private boolean mayFollow(String hint) {
+        return !hint.isEmpty() && (!settings.fixedEndpoints() || leaderTracker.isGiven(hint));
+    }
+
     private void redirected(Call call, Endpoint from, String hint, long nowNanos) {
         detachFromEndpoint(call);
-        Endpoint leader = hint.isEmpty() ? null : leaderTracker.endpoint(hint);
+        Endpoint leader = mayFollow(hint) ? leaderTracker.endpoint(hint) : null;
+        boolean ignored = leader == null && !hint.isEmpty();
+        String other = ignored ? ", and client.fixed-addresses forbids its redirect to " + hint : "";
         String full = leader == null ? "" : leader.full;
-        noteError(call, full.isEmpty() ? from.name + " is not the leader" : "no connection to " + hint + ": " + full);
-        leaderless = leader == null || leader == from;
+        noteError(
+                call,
+                full.isEmpty() ? from.name + " is not the leader" + other : "no connection to " + hint + ": " + full);
+        leaderless = hint.isEmpty() || leader == from;
         leaderTracker.notLeader(from, leader);
         if (call.route == Call.Route.NEAREST) {
             // Any replica would have answered, so that node has none.
@@ -337,7 +346,7 @@ final class RequestRetrier {
      */
     private void redirectedLate(Call call, Endpoint from, String hint, long nowNanos) {
         Endpoint at = call.sentTo;
-        if (at == null || call.route != Call.Route.LEADER || hint.isEmpty() || leaderTracker.hasLeader()) {
+        if (at == null || call.route != Call.Route.LEADER || !mayFollow(hint) || leaderTracker.hasLeader()) {
             return;
         }
         Endpoint leader = leaderTracker.endpoint(hint);

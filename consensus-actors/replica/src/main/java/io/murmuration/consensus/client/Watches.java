@@ -42,12 +42,6 @@ final class Watches {
         open(watch, nowNanos);
     }
 
-    void openUnbroken(long id, WatchSpec spec, long nowNanos) {
-        Call.Watch watch = new Call.Watch(id, spec);
-        watch.unbroken = true;
-        open(watch, nowNanos);
-    }
-
     /** Moves the watches that are to be at the leader. */
     void followLeader(long nowNanos) {
         for (long id : byId.sortedIds()) {
@@ -66,18 +60,15 @@ final class Watches {
 
     void cancel(long id) {
         Call.Watch watch = byId.get(id);
-        if (watch != null) {
-            cancel(watch, "cancelled");
+        if (watch == null) {
+            return;
         }
-    }
-
-    private void cancel(Call.Watch watch, String why) {
         Endpoint at = watch.sentTo;
         if (at != null) {
             effects.send(at.name, watch.cancellation());
         }
         end(watch);
-        effects.watched(watch.id, List.of(new Ended(why)));
+        effects.watched(id, List.of(new Ended("cancelled")));
     }
 
     private void end(Call.Watch watch) {
@@ -87,11 +78,6 @@ final class Watches {
 
     /** Delivers the events that are new. */
     void received(Call.Watch watch, List<WatchEvent> events) {
-        if (watch.unbroken && watch.answeredBy != 0 && watch.answeredBy != watch.requestId) {
-            cancel(watch, "the connection was lost");
-            return;
-        }
-        watch.answeredBy = watch.requestId;
         requestRetrier.waitForDeadline(watch);
         List<WatchEvent> fresh = new ArrayList<>(events.size());
         boolean over = false;

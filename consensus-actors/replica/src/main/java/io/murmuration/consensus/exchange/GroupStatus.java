@@ -113,14 +113,20 @@ public record GroupStatus(
      * @param lastTerm term of the last entry of its log, 0 = unknown
      * @param known the log position that each replica is known to have acknowledged, this one
      *     included
+     * @param life random, different for each start of the replica; 0 = not reported
      */
-    public record LogAccount(boolean active, long lastTerm, List<LogExtent> known) {
+    public record LogAccount(boolean active, long lastTerm, List<LogExtent> known, long life) {
 
         /** The account of a replica of an earlier release, which reports none. */
         public static final LogAccount NONE = new LogAccount(true, 0, List.of());
 
         public LogAccount {
             known = List.copyOf(known);
+        }
+
+        /** The account of a replica that does not report its life. */
+        public LogAccount(boolean active, long lastTerm, List<LogExtent> known) {
+            this(active, lastTerm, known, 0);
         }
     }
 

@@ -236,7 +236,7 @@ final class ResponseCodec {
         List<ReplicaAddress> addresses = addresses(status);
         LogAccount account = status.account();
         SeenMembers members = status.members();
-        boolean seen = !members.equals(SeenMembers.UNKNOWN);
+        boolean seen = !members.equals(SeenMembers.UNKNOWN) || account.life() != 0;
         if (seen || !account.equals(LogAccount.NONE)) {
             out.u2(status.level());
             addresses.forEach(each -> out.u2(each.level()));
@@ -251,6 +251,9 @@ final class ResponseCodec {
                     out.text(each.name());
                     out.text(each.state());
                 }
+            }
+            if (account.life() != 0) {
+                out.i8(account.life());
             }
         } else if (status.level() != FeatureLevel.FIRST || ValueCodec.hasLevels(addresses)) {
             out.u2(status.level());
@@ -301,7 +304,13 @@ final class ResponseCodec {
                 readReplicas(in),
                 FeatureLevel.FIRST);
         GroupStatus levelled = in.hasMore() ? readLevels(status, in) : status;
-        return in.hasMore(ACCOUNT_BYTES_LEAST) ? levelled.with(readAccount(in), readMembers(in)) : levelled;
+        if (!in.hasMore(ACCOUNT_BYTES_LEAST)) {
+            return levelled;
+        }
+        LogAccount account = readAccount(in);
+        SeenMembers members = readMembers(in);
+        long life = in.hasMore(Long.BYTES) ? in.i8() : 0;
+        return levelled.with(new LogAccount(account.active(), account.lastTerm(), account.known(), life), members);
     }
 
     private static SeenMembers readMembers(PacketReader in) {

@@ -92,6 +92,23 @@ class RoutingTest {
         assertThat(rig.failure(call)).hasMessageContaining("upgrade all of them first");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClientWithFixedEndpointsFindsTheLeaderAmongThem(boolean late) {
+        ClientRig fixed = new ClientRig(ClientSettings.DEFAULT.withFixedEndpoints(true), "a", "b", "c");
+        long call = fixed.core.query(ReadMode.LINEARIZABLE, ClientRig.BODY, fixed.in(9_000), fixed.now);
+        fixed.pass(late ? 1_100 : 0);
+        for (String follower : List.of("a", "b")) {
+            fixed.answer(follower, new Response.NotLeader(call, 3, "inner"));
+            fixed.pass(50);
+        }
+        fixed.answerDone("c", fixed.last());
+        fixed.core.query(ReadMode.LINEARIZABLE, ClientRig.BODY, fixed.in(9_000), fixed.now);
+
+        assertThat(fixed.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "b", "c", "c");
+        assertThat(fixed.done).containsOnlyKeys(call);
+    }
+
     @Test
     void everyTryHasTheSameId() {
         long call = query();

@@ -45,20 +45,6 @@ class WatchTest {
     }
 
     @Test
-    void anUnbrokenWatchEndsWhenItIsAnsweredAgainAfterALostConnection() {
-        rig.core.watchUnbroken(all, rig.now);
-        rig.core.lost("a", false, "closed", rig.now);
-        tell("b", changed(5));
-        tell("b", changed(8));
-        rig.core.lost("b", false, "closed", rig.now);
-        rig.pass(1_000);
-        tell(rig.last().endpoint(), new WatchEvent.Progress(8));
-
-        assertThat(rig.events).containsExactly(changed(5), changed(8), new WatchEvent.Ended("the connection was lost"));
-        assertThat(rig.last().request()).isInstanceOf(Request.CancelWatch.class);
-    }
-
-    @Test
     void aWatchForWhichSomebodyWaitsBeginsAtTheLeader() {
         rig.settleOn("b");
 

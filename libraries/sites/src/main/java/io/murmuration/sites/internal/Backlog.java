@@ -2,6 +2,7 @@ package io.murmuration.sites.internal;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.services.catalog.SiteKeys;
@@ -31,11 +32,14 @@ final class Backlog {
     /** What a key takes beside its bytes. */
     private static final int OVERHEAD_BYTES = 100;
 
+    /** @param size 0 if the key is left out */
+    private record Known(int size, long fingerprint) {}
+
     private final LinkSettings link;
     private final Bytes prefix;
 
-    /** The bytes of each key that the site has; 0 if it is left out. */
-    private final Map<Bytes, Integer> sizes = new HashMap<>();
+    /** The keys that the site has. */
+    private final NavigableMap<Bytes, Known> known = new TreeMap<>();
 
     private final NavigableMap<Bytes, Bytes> puts = new TreeMap<>();
     private final NavigableSet<Bytes> deletes = new TreeSet<>();
@@ -76,7 +80,7 @@ final class Backlog {
         Bytes key = prefix.concat(original);
         boolean fits = key.size() <= Limits.KEY_BYTES && value.size() <= Limits.VALUE_BYTES;
         int size = fits ? OVERHEAD_BYTES + key.size() + value.size() : 0;
-        sizes.put(key, size);
+        known.put(original, new Known(size, value.fingerprint()));
         bytes += fits ? size : Limits.KEY_BYTES;
         if (fits) {
             deletes.remove(key);
@@ -93,12 +97,12 @@ final class Backlog {
     /** Notes that the site no longer has a key. */
     void delete(Bytes original) {
         Bytes key = prefix.concat(original);
-        Integer size = sizes.remove(key);
-        if (size != null && size == 0) {
+        Known gone = known.remove(original);
+        if (gone != null && gone.size() == 0) {
             leftOut--;
             bytes -= Limits.KEY_BYTES;
-        } else if (size != null) {
-            bytes -= size;
+        } else if (gone != null) {
+            bytes -= gone.size();
             puts.remove(key);
             deletes.add(key);
         }
@@ -113,6 +117,19 @@ final class Backlog {
             shrinking.add(key);
         }
         puts.remove(key, value);
+    }
+
+    /** Returns whether it knows these entries of the site, and no others in their range. */
+    boolean agrees(KeyRange range, List<KeyValue> entries, Set<Bytes> ignored) {
+        Map<Bytes, Long> theirs = new HashMap<>();
+        entries.stream()
+                .filter(entry -> Spellings.isNamed(link, entry.key()) && !ignored.contains(entry.key()))
+                .forEach(entry -> theirs.put(entry.key(), entry.value().fingerprint()));
+        return theirs.equals(known.tailMap(range.from()).entrySet().stream()
+                .takeWhile(entry -> range.contains(entry.getKey()))
+                .filter(entry -> !ignored.contains(entry.getKey()))
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().fingerprint())));
     }
 
     /** Sets the keys of the site whose changes no round takes for now. */
@@ -187,7 +204,7 @@ final class Backlog {
     }
 
     int keys() {
-        return sizes.size() - leftOut;
+        return known.size() - leftOut;
     }
 
     int leftOut() {

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a copy, one transaction at a time. Each also writes the state of the copy, and applies
@@ -43,6 +44,9 @@ final class CopyWriter {
     private volatile SiteState state;
     private volatile long revision;
 
+    /** The puts of the last batch, if the store had no room for them. */
+    private volatile List<Op> refused = List.of();
+
     private CopyWriter(Kv kv, Leadership leadership, SiteState state, long revision) {
         this.kv = kv;
         this.leadership = leadership;
@@ -54,9 +58,10 @@ final class CopyWriter {
      * Takes a copy over. From then on nobody else changes it.
      *
      * @param problem why the last attempt has ended; empty = the one stays that the state names
+     * @param former the writer of the last attempt
      */
     static CompletionStage<CopyWriter> claim(
-            Links.Home home, LinkSettings link, Leadership leadership, String problem) {
+            Links.Home home, LinkSettings link, Leadership leadership, String problem, @Nullable CopyWriter former) {
         return home.kv()
                 .find(Op.Range.of(SiteKeys.state(link.site())), ReadMode.LINEARIZABLE)
                 .thenCompose(read -> {
@@ -66,6 +71,9 @@ final class CopyWriter {
                                     link.site(), "", home.wallMillis().getAsLong(), link.maxAge()));
                     long revision = read.first().map(KeyValue::modRevision).orElse(0L);
                     CopyWriter writer = new CopyWriter(home.kv(), leadership, before, revision);
+                    if (former != null && former.revision == revision) {
+                        writer.refused = former.refused;
+                    }
                     return copiedOf(home.kv(), before, link.scope())
                             .thenCompose(copied -> writer.takeOver(home.node(), link, copied, problem));
                 });
@@ -124,6 +132,15 @@ final class CopyWriter {
         return state;
     }
 
+    /** Returns whether the store still refuses, for lack of room, what it has refused last. */
+    CompletionStage<Boolean> isStillFull() {
+        return write(refused, state).handle((written, failure) -> failure != null && SiteFailure.isFull(failure));
+    }
+
+    boolean wasFull() {
+        return !refused.isEmpty();
+    }
+
     CompletionStage<CopyWriter> write(List<Op> batch, SiteState next) {
         Bytes key = SiteKeys.state(next.site());
         List<Op> ops = new ArrayList<>(batch);
@@ -132,13 +149,24 @@ final class CopyWriter {
         int padding = Math.max(0, length - 1 - value.size());
         ops.add(Op.put(key, value.concat(Bytes.of("\n" + " ".repeat(padding)))));
         List<Compare> guards = List.of(leadership.guard(), Compare.unchangedSince(key, revision));
-        return kv.commitSite(new Txn(guards, ops, List.of())).thenApply(done -> {
-            if (!done.succeeded()) {
-                throw new IllegalStateException("another node has taken the copy over");
-            }
-            state = next;
-            revision = done.revision();
-            return this;
-        });
+        return kv.commitSite(new Txn(guards, ops, List.of()))
+                .whenComplete((done, failure) -> {
+                    if (!batch.isEmpty()) {
+                        boolean isFull = failure != null && SiteFailure.isFull(failure);
+                        refused = isFull
+                                ? batch.stream()
+                                        .filter(Op.Put.class::isInstance)
+                                        .toList()
+                                : List.of();
+                    }
+                })
+                .thenApply(done -> {
+                    if (!done.succeeded()) {
+                        throw new IllegalStateException("another node has taken the copy over");
+                    }
+                    state = next;
+                    revision = done.revision();
+                    return this;
+                });
     }
 }

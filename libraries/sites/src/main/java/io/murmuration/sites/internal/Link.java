@@ -24,12 +24,16 @@ final class Link implements ElectionListener {
 
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
+    /** How often it looks whether a full store has room again. */
+    private static final Duration LOOK = Duration.ofSeconds(3);
+
     private final Links.Home home;
     private final LinkSettings link;
     private final Supplier<CompletionStage<SourceSite>> open;
     private @Nullable Candidacy candidacy;
     private @Nullable Leadership leading;
     private @Nullable Pull pull;
+    private volatile @Nullable CopyWriter lastWriter;
     private int failures;
 
     Link(Links.Home home, LinkSettings link, Supplier<CompletionStage<SourceSite>> open) {
@@ -48,6 +52,7 @@ final class Link implements ElectionListener {
         synchronized (this) {
             leading = leadership;
             failures = 0;
+            lastWriter = null;
         }
         LOG.info("this node copies a site: site={}", link.site());
         attempt(leadership, "", 0, Duration.ZERO);
@@ -72,15 +77,28 @@ final class Link implements ElectionListener {
 
     /** @param failed attempts in a row, the last of which had this problem */
     private void attempt(Leadership leadership, String problem, int failed, Duration pause) {
-        CopyWriter.claim(home, link, leadership, problem).whenComplete((writer, failure) -> {
+        CopyWriter.claim(home, link, leadership, problem, lastWriter).whenComplete((writer, failure) -> {
+            lastWriter = writer;
             Runnable next = failed >= TRIES
                     ? this::resign
                     : failure != null ? () -> failed(leadership, failure, false, 0) : () -> connect(leadership, writer);
-            home.kv().timing().after(pause, () -> {
-                if (leads(leadership)) {
-                    next.run();
-                }
-            });
+            pause(leadership, writer, pause, next);
+        });
+    }
+
+    /** A pause that a full store has caused ends when there is room. */
+    private void pause(Leadership leadership, @Nullable CopyWriter writer, Duration left, Runnable next) {
+        boolean looks = writer != null && writer.wasFull() && left.compareTo(LOOK) > 0;
+        home.kv().timing().after(looks ? LOOK : left, () -> {
+            if (!leads(leadership)) {
+                return;
+            }
+            if (looks && writer != null) {
+                writer.isStillFull()
+                        .thenAccept(full -> pause(leadership, writer, full ? left.minus(LOOK) : Duration.ZERO, next));
+            } else {
+                next.run();
+            }
         });
     }
 

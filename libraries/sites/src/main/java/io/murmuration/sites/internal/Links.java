@@ -4,6 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Election;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.Surroundings;
@@ -26,7 +27,7 @@ public final class Links {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
     /** The cluster that keeps the copies, and this node of it. */
-    record Home(Kv kv, String node, LongSupplier wallMillis) {}
+    record Home(Kv kv, GroupAdmin admin, String node, LongSupplier wallMillis) {}
 
     private Links() {}
 
@@ -55,7 +56,8 @@ public final class Links {
         links.forEach(link -> OwnLinks.of(system).add(link.site(), link.scope()));
         Members members = Members.of(Membership.get(system), true);
         members.whenJoined(() -> {
-            Home home = new Home(coordination.kv(), members.view().self(), wallMillis(system));
+            Home home = new Home(
+                    coordination.kv(), coordination.admin(), members.view().self(), wallMillis(system));
             for (LinkSettings settings : links) {
                 Link link = new Link(home, settings, () -> open.apply(settings));
                 Election election = election(coordination, settings.site());

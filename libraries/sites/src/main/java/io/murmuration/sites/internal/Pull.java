@@ -11,6 +11,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * their own.
  *
  * <p>A site that returns from an old image of its disk keeps its id, and gives its revisions to
- * other changes. Only the lost connection shows that, so an attempt ends after each one.
+ * other changes. That needs a restart. So when another process leads the site, the attempt compares
+ * all keys while it follows the changes, and ends if one differs.
  *
  * <p>Thread-safe: the client threads of both clusters call it.
  */
@@ -48,9 +50,13 @@ final class Pull {
     private static final Bytes BEHIND = Bytes.wrap(new byte[1]);
 
     /** For a page of keys, and for watches that do not move although the site answers. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private static final String SILENT = "the site answers, but sends no changes";
+    /** What a page should take. Changes and marks wait behind it on a thin line. */
+    private static final int PAGE_BYTES = 256 << 10;
+
+    private static final int FIRST_PAGE_KEYS = 16;
+    private static final int KEY_OVERHEAD_BYTES = 40;
 
     /** How often it looks whether changes still have to wait. */
     private static final Duration LOOK = Duration.ofMillis(250);
@@ -59,7 +65,7 @@ final class Pull {
     private static final int SERVICES_AT_ONCE = 16;
 
     /** The site had this revision at that time, or later. */
-    private record Mark(long cluster, long revision, long millis) {}
+    private record Mark(long cluster, long leader, long revision, long millis) {}
 
     private final Links.Home home;
     private final LinkSettings link;
@@ -82,7 +88,7 @@ final class Pull {
     private int unread;
 
     /** The newest mark up to which the backlog has all changes. */
-    private Mark reached = new Mark(0, 0, 0);
+    private Mark reached = new Mark(0, 0, 0, 0);
 
     private @Nullable Mark awaited;
     private boolean reachedIsNew;
@@ -90,10 +96,10 @@ final class Pull {
     /** Whether all is read and the watches have caught up, so that no key goes back. */
     private boolean isLoaded;
 
-    /** Whether a connection was lost since the attempt has begun to read. */
-    private boolean isBroken;
+    /** The leader in whose history the keys were read, or are compared. See {@link #leaderOf}. */
+    private long leader;
 
-    private @Nullable WatchHandle sentinel;
+    private boolean compares;
     private boolean writing;
     private boolean looksAgain;
 
@@ -113,49 +119,23 @@ final class Pull {
         then(far(Spellings.ranges(link, source.kv())), found -> {
             ranges = found;
             passed = new long[found.size()];
-            // Unlike a watch, the first mark fails soon if the site does not answer.
-            then(mark().thenCompose(answered -> watchConnection()).thenCompose(watched -> mark()), mark -> {
-                reached = mark;
-                follow();
-                readSite();
-            });
+            // A mark asks for the leader last, so only that of an earlier one has led before it.
+            then(mark(), first -> then(home.admin().status(), own -> begin(first, own.clusterId())));
         });
         return ended;
     }
 
-    /** Completes when every later loss of the connection will be noticed. */
-    private CompletionStage<Void> watchConnection() {
-        CompletableFuture<Void> open = new CompletableFuture<>();
-        WatchSpec spec = WatchSpec.of(KeyRange.single(ranges.get(0).from()));
-        step(() -> sentinel = source.kv()
-                .get()
-                .watchUnbroken(
-                        spec,
-                        event -> step(() -> {
-                            if (event instanceof WatchEvent.Changed || event instanceof WatchEvent.Progress) {
-                                open.complete(null);
-                            } else if (!open.completeExceptionally(failureOf(event))) {
-                                // If a right has ended, the other watches name that reason first.
-                                isBroken = true;
-                                home.kv().timing().after(LOOK, () -> step(this::endIfBroken));
-                            }
-                        })));
-        home.kv().timing().after(PATIENCE, () -> open.completeExceptionally(new IllegalStateException(SILENT)));
-        return open;
-    }
-
-    /** The first round is written anyway, or a line that breaks often would never give a copy. */
-    private void endIfBroken() {
-        if (isBroken && hasWorked) {
-            throw new IllegalStateException("the connection to " + link.site() + " was lost for a while");
+    private void begin(Mark first, long ownCluster) {
+        if (first.cluster() == ownCluster) {
+            throw new IllegalStateException(
+                    LinkSettings.ROOT + "." + link.site() + ".addresses lead to this cluster itself: correct them");
         }
-    }
-
-    private IllegalStateException failureOf(WatchEvent last) {
-        return new IllegalStateException(
-                last instanceof WatchEvent.Ended end
-                        ? "at " + link.site() + ": " + end.why()
-                        : "the site has compacted changes that the copy lacks");
+        leader = first.leader();
+        then(mark(), mark -> {
+            reached = mark;
+            follow();
+            readSite();
+        });
     }
 
     /** Returns whether it has made the copy equal to the site. */
@@ -171,9 +151,6 @@ final class Pull {
     synchronized void stop() {
         ended.complete(null);
         watches.forEach(WatchHandle::close);
-        if (sentinel != null) {
-            sentinel.close();
-        }
     }
 
     private <T> void then(CompletionStage<T> stage, Consumer<T> next) {
@@ -206,10 +183,17 @@ final class Pull {
     private CompletionStage<Mark> mark() {
         long millis = home.wallMillis().getAsLong();
         Op.Range nothing = new Op.Range(KeyRange.single(ranges.get(0).from()), 0, 1, true, true, false);
-        return far(source.kv()
-                .get()
+        Kv kv = source.kv().get();
+        return far((compares ? kv.within(PATIENCE) : kv)
                 .find(nothing, ReadMode.LINEARIZABLE)
-                .thenCompose(read -> source.cluster().get().thenApply(id -> new Mark(id, read.revision(), millis))));
+                .thenCompose(read -> source.status()
+                        .get()
+                        .thenApply(status -> new Mark(status.clusterId(), leaderOf(status), read.revision(), millis))));
+    }
+
+    /** Names the process that leads. Earlier releases report only the term, which may recur. */
+    private static long leaderOf(GroupStatus status) {
+        return status.account().life() != 0 ? status.account().life() : status.term();
     }
 
     private void readSite() {
@@ -227,7 +211,7 @@ final class Pull {
     private void readNext(Queue<Integer> places) {
         Integer place = places.poll();
         if (place != null) {
-            readSite(place, ranges.get(place), () -> {
+            readSite(place, firstPage(place), () -> {
                 if (--unread == 0) {
                     readCopy(KeyRange.prefix(SiteKeys.copies(link.site())));
                 } else {
@@ -241,18 +225,51 @@ final class Pull {
      * Reads page by page, so that a site beyond the limit is not read to its end. A page has all
      * that the watch has told before it was asked for. Of later changes, the watch tells the last.
      */
-    private void readSite(int place, KeyRange range, Runnable next) {
+    private void readSite(int place, Op.Range asked, Runnable next) {
         Set<Bytes> told = new HashSet<>();
         overtaken.put(place, told);
-        then(far(page(source.kv().get(), range)), page -> {
+        // The backlog has the range as it was at the revision that its watch has passed.
+        Op.Range read = new Op.Range(asked.range(), compares ? passed[place] : 0, asked.limit(), false, false, false);
+        then(far(page(source.kv().get(), read)), page -> {
             overtaken.remove(place);
-            page.entries().stream().filter(entry -> !told.contains(entry.key())).forEach(this::put);
-            rest(range, page).ifPresentOrElse(rest -> readSite(place, rest, next), next);
+            Optional<KeyRange> rest = rest(asked.range(), page);
+            KeyRange covered = rest.map(after -> new KeyRange(asked.range().from(), after.from()))
+                    .orElse(asked.range());
+            if (!compares) {
+                page.entries().stream()
+                        .filter(entry -> !told.contains(entry.key()))
+                        .forEach(this::put);
+            } else if (!backlog.agrees(covered, page.entries(), told)) {
+                throw new IllegalStateException(
+                        "the site has other keys than its changes have shown, as after an old image of its disk was restored");
+            }
+            rest.ifPresentOrElse(after -> readSite(place, nextPage(after, page), next), next);
         });
     }
 
+    private Op.Range firstPage(int place) {
+        return new Op.Range(ranges.get(place), 0, FIRST_PAGE_KEYS, false, false, false);
+    }
+
+    /** Expects keys of the size of the last ones. */
+    private static Op.Range nextPage(KeyRange range, Reading last) {
+        long keys = last.entries().size();
+        long bytes = last.entries().stream()
+                .mapToLong(entry ->
+                        KEY_OVERHEAD_BYTES + entry.key().size() + entry.value().size())
+                .sum();
+        return new Op.Range(range, 0, (int) Math.max(1, keys * PAGE_BYTES / bytes), false, false, false);
+    }
+
+    private void compareFrom(int place) {
+        compares = place < ranges.size();
+        if (compares) {
+            readSite(place, firstPage(place), () -> compareFrom(place + 1));
+        }
+    }
+
     private void readCopy(KeyRange range) {
-        then(page(home.kv(), range), page -> {
+        then(page(home.kv(), Op.Range.of(range)), page -> {
             page.entries().forEach(this::present);
             rest(range, page).ifPresentOrElse(this::readCopy, this::beat);
         });
@@ -291,8 +308,8 @@ final class Pull {
         }
     }
 
-    private static CompletionStage<Reading> page(Kv kv, KeyRange range) {
-        return kv.within(PATIENCE).find(Op.Range.of(range), ReadMode.LINEARIZABLE);
+    private static CompletionStage<Reading> page(Kv kv, Op.Range range) {
+        return kv.within(PATIENCE).find(range, ReadMode.LINEARIZABLE);
     }
 
     private static Optional<KeyRange> rest(KeyRange range, Reading page) {
@@ -331,7 +348,10 @@ final class Pull {
         } else if (event instanceof WatchEvent.Progress progress) {
             passed[place] = progress.revision();
         } else {
-            throw failureOf(event);
+            throw new IllegalStateException(
+                    event instanceof WatchEvent.Ended end
+                            ? "at " + link.site() + ": " + end.why()
+                            : "the site has compacted changes that the copy lacks");
         }
         if (awaited != null && passed[place] < awaited.revision()) {
             movedNanos = now();
@@ -352,13 +372,17 @@ final class Pull {
             throw new IllegalStateException("the site has gone back from revision " + heard + " to " + mark.revision()
                     + ", as after an old image of its disk was restored");
         }
+        if (mark.leader() != leader && !compares) {
+            leader = mark.leader();
+            compareFrom(0);
+        }
         long now = now();
         if (awaited == null) {
             awaited = mark;
             movedNanos = now;
             watches.forEach(watch -> watch.requestProgress(mark.revision()));
         } else if (now - movedNanos > PATIENCE.toNanos()) {
-            throw new IllegalStateException(SILENT);
+            throw new IllegalStateException("the site answers, but sends no changes");
         }
         write();
         home.kv().timing().after(link.beat(), () -> step(this::beat));
@@ -424,7 +448,6 @@ final class Pull {
                     } else if (failure == null && isLast) {
                         hasWorked = true;
                         writing = false;
-                        endIfBroken();
                         write();
                     } else {
                         writeRound(after);

@@ -40,7 +40,7 @@ final class StandIn {
     private boolean campaigns;
 
     StandIn(Links.Home home, LinkSettings settings, Supplier<CompletionStage<SourceSite>> open, Election second) {
-        this.home = new Links.Home(home.kv(), home.node() + MARK, home.wallMillis());
+        this.home = new Links.Home(home.kv(), home.admin(), home.node() + MARK, home.wallMillis());
         this.settings = settings;
         this.open = open;
         this.second = second;

@@ -20,6 +20,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.client.PagedRead;
 import io.murmuration.consensus.internal.node.ServingNode;
 import io.murmuration.consensus.rights.Area;
@@ -82,6 +83,7 @@ class LinkTest {
     /** Chooses who gets a request in the place of the link's usual client. */
     private volatile UnaryOperator<Coordination> asked = far -> far;
 
+    private volatile UnaryOperator<GroupStatus> reported = status -> status;
     private final AtomicInteger attempts = new AtomicInteger();
 
     // tag::read-a-site
@@ -107,7 +109,7 @@ class LinkTest {
             Coordination far = west.node(3).coordination();
             return CompletableFuture.completedStage(new SourceSite(
                     () -> asked.apply(far).kv(),
-                    () -> far.admin().status().thenApply(status -> status.clusterId()),
+                    () -> far.admin().status().thenApply(status -> reported.apply(status)),
                     () -> {}));
         });
     }
@@ -436,17 +438,13 @@ class LinkTest {
         }
     }
 
+    private void restartLeaderInItsTerm() {
+        reported = status -> status.with(new GroupStatus.LogAccount(true, 0, List.of(), 7));
+    }
+
     @Test
-    void aSiteThatHasPassedItsFormerRevisionIsReadAgainAfterALostConnection() {
-        more = "murmuration.sites.west.services = []";
-        west.await(kv(west).put("prices/lost", "v"));
-        // No connection breaks in the test kit. The end of a right ends the second request, the
-        // watch of the connection, in the same way.
-        Coordination root = west.node(1).coordination();
-        west.await(root.users().allow("all", List.of(new Permission(KeyRange.ALL, true, false))));
-        west.await(root.users().grant("east", "all"));
-        AtomicInteger requests = new AtomicInteger();
-        asked = far -> requests.incrementAndGet() == 2 ? root.as(Caller.user("east", "")) : far;
+    void aSiteThatHasPassedItsFormerRevisionIsReadAgainAfterARestart() {
+        west.await(kv(west).put("prices/tea", "lost"));
         linkAll();
         try (Cluster old = Cluster.start(new ClusterSettings(1, 3, ""))) {
             for (int i = 0; i < 30; i++) {
@@ -454,7 +452,7 @@ class LinkTest {
             }
             Coordination image = any(old).coordination();
             asked = far -> image;
-            west.await(root.users().revoke("east", "all"));
+            restartLeaderInItsTerm();
             Duration lost = east.time().elapsed();
             await("the other history", () -> {
                 old.time().advance(Duration.ofMillis(100));
@@ -465,18 +463,85 @@ class LinkTest {
     }
 
     @Test
+    void aCopyFollowsItsSiteWhileItIsCompared() {
+        more = "murmuration.sites.west.services = []";
+        fill("prices/", 100);
+        west.faults().isolate(west.node(2));
+        west.leader();
+        linkAll();
+        assertThat(west.await(west.node(3).coordination().admin().status())
+                        .account()
+                        .life())
+                .isNotZero();
+        // After the next mark, the first page is as slow as the node that is cut off.
+        AtomicInteger requests = new AtomicInteger();
+        Coordination slow = west.node(2).coordination();
+        asked = far -> requests.incrementAndGet() == 2 ? slow : far;
+        restartLeaderInItsTerm();
+        await("the slow page", () -> requests.get() >= 2);
+
+        west.await(kv(west).delete("prices/0"));
+        west.await(kv(west).put("prices/1", "new"));
+        west.await(kv(west).put("prices/tea", "new"));
+        awaitEqual();
+        pass(Duration.ofSeconds(15));
+        assertThat(status().age()).isLessThan(Duration.ofSeconds(6));
+        west.faults().heal();
+        pass(Duration.ofSeconds(15));
+        assertThat(attempts).hasValue(1);
+        requests.set(100);
+        pass(Duration.ofSeconds(10));
+        assertThat(requests).as("only marks follow").hasValueLessThanOrEqualTo(102);
+    }
+
+    @Test
+    void aLinkRefusesItsOwnCluster() {
+        west.close();
+        west = east;
+        east.await(kv(east).put("prices/tea", "3"));
+        east.nodes().forEach(this::link);
+        await(
+                "the problem",
+                () -> state().filter(state -> state.problem().contains("this cluster itself"))
+                        .isPresent());
+        assertThat(keys(east, "/_sites/west/")).isEmpty();
+        west = Cluster.start(new ClusterSettings(1, 2, ""));
+    }
+
+    @Test
+    void aPauseForAFullStoreEndsWhenThereIsRoom() {
+        east.close();
+        east = Cluster.start(new ClusterSettings(1, 1, "murmuration.consensus.store.quota = 5 MiB"));
+        for (int i = 0; i < 4; i++) {
+            east.await(kv(east).put("own" + i, "x".repeat(1_000_000)));
+        }
+        fillLarge("prices/", 40, 100_000);
+        east.nodes().forEach(this::link);
+        await(
+                "the problem",
+                () -> state().filter(state -> state.problem().contains("full")).isPresent());
+        pass(Duration.ofSeconds(10));
+        assertThat(attempts).hasValue(1);
+
+        east.await(kv(east).delete(KeyRange.prefix(Bytes.of("own"))));
+        pass(Duration.ofSeconds(6));
+        assertThat(status().problem()).isEmpty();
+        awaitEqual();
+    }
+
+    @Test
     void aSiteIsCopiedAlthoughItCompactsWhileItIsRead() {
         more = "murmuration.sites.west.services = []";
         west.await(kv(west).put("prices/gone", "v"));
         west.await(kv(west).put("prices/stays", "v"));
         west.faults().isolate(west.node(2));
         west.leader();
-        // From its fifth request on, the link is as slow as the node that is cut off.
+        // From its fourth request on, the link is as slow as the node that is cut off.
         AtomicInteger requests = new AtomicInteger();
         Coordination slow = west.node(2).coordination();
-        asked = far -> requests.incrementAndGet() < 5 ? far : slow;
+        asked = far -> requests.incrementAndGet() < 4 ? far : slow;
         east.nodes().forEach(this::link);
-        await("the slow request", () -> requests.get() >= 5);
+        await("the slow request", () -> requests.get() >= 4);
 
         west.await(kv(west).delete("prices/gone"));
         west.await(kv(west).put("prices/tea", "1"));

@@ -103,15 +103,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
     }
 
     /** Starts a watch. */
-    public record Watch(long group, WatchSpec spec, WatchHandle handle, Kind kind) implements Command {
-
-        /** See the methods of {@link ClientCore} that start a watch. */
-        public enum Kind {
-            USUAL,
-            AT_LEADER,
-            UNBROKEN
-        }
-    }
+    public record Watch(long group, WatchSpec spec, WatchHandle handle, boolean atLeader) implements Command {}
 
     /** Ends a watch. */
     public record Cancel(long group, WatchHandle handle) implements Command {}
@@ -717,11 +709,7 @@ public final class ClientActor extends AbstractBehavior<ClientActor.Command> {
         }
 
         void watch(Watch watch, long now) {
-            long number = switch (watch.kind()) {
-                case USUAL -> core.watch(watch.spec(), now);
-                case AT_LEADER -> core.watchAtLeader(watch.spec(), now);
-                case UNBROKEN -> core.watchUnbroken(watch.spec(), now);
-            };
+            long number = watch.atLeader() ? core.watchAtLeader(watch.spec(), now) : core.watch(watch.spec(), now);
             watch.handle().opened(number);
             watches.put(number, watch.handle());
         }

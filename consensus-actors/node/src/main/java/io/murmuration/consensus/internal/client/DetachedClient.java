@@ -87,7 +87,7 @@ public final class DetachedClient implements Timing, AutoCloseable {
     }
 
     private void use(List<String> known) {
-        Set<String> endpoints = new LinkedHashSet<>(known);
+        Set<String> endpoints = new LinkedHashSet<>(origin.settings().fixedEndpoints() ? List.of() : known);
         endpoints.addAll(origin.endpoints());
         endpoints.remove("");
         core.endpoints(List.copyOf(endpoints), nowNanos());

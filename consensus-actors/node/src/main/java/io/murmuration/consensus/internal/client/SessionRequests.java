@@ -126,10 +126,7 @@ public final class SessionRequests {
         groupClient
                 .client()
                 .accept(new ClientActor.Watch(
-                        groupClient.group(),
-                        WatchSpec.of(range).from(fromRevision),
-                        handle,
-                        ClientActor.Watch.Kind.AT_LEADER));
+                        groupClient.group(), WatchSpec.of(range).from(fromRevision), handle, true));
     }
 
     public void unwatch() {

@@ -109,9 +109,7 @@ public abstract class WaitingLockRequest implements LockAcquisition.Effects {
         WatchHandle handle =
                 new WatchHandle(groupClient.group(), groupClient.client(), event -> run(() -> hear(event)));
         watch = handle;
-        groupClient
-                .client()
-                .accept(new ClientActor.Watch(groupClient.group(), spec, handle, ClientActor.Watch.Kind.AT_LEADER));
+        groupClient.client().accept(new ClientActor.Watch(groupClient.group(), spec, handle, true));
     }
 
     private void hear(WatchEvent event) {

@@ -275,7 +275,8 @@ final class IdentityCheck {
         }
         Raft raft = parts.raft();
         long lastTerm = Math.max(0, raft.termAt(raft.lastIndex()));
-        GroupStatus status = group.status().with(new LogAccount(active && !stopped, lastTerm, extents.all()), members);
+        GroupStatus status =
+                group.status().with(new LogAccount(active && !stopped, lastTerm, extents.all(), life), members);
         return new Response.Group(group.id(), status);
     }
 
