@@ -13,6 +13,7 @@ import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.exchange.SeenMembers;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.RaftMessage;
@@ -24,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -207,6 +209,19 @@ class PacketCodecTest {
         assertThat(HexFormat.of().formatHex(bytes, before.length, bytes.length)).isEqualTo(hex);
         assertThat(codec.decode(ByteBuffer.wrap(bytes))).isEqualTo(newer);
         assertThat(codec.decode(ByteBuffer.wrap(before))).isEqualTo(ofFirst);
+    }
+
+    @Test
+    void theLifeOfAReplicaIsAppendedToItsStatus() {
+        GroupStatus status = new GroupStatus("g", 9, 1, "follower", 2, 4, 5, 5, 1, 5, 0, true, List.of(), 1);
+        LongFunction<Packet> living = life -> new Packet.Answer(
+                1,
+                new Response.Group(
+                        1,
+                        status.with(
+                                new GroupStatus.LogAccount(true, 4, List.of(), life), new SeenMembers(1, List.of()))));
+
+        appended(living.apply(0), living.apply(7), "0000000000000007");
     }
 
     private static Packet status(List<ReplicaAddress> addresses, int level) {
