@@ -135,13 +135,7 @@ public final class Coordination implements Extension {
         reminder = new StartReminder(system);
         inbox = new ClientInbox(this::joinAndStart);
         client = system.systemActorOf(
-                ClientActor.create(
-                        settings.client()
-                                .core()
-                                .withFixedEndpoints(settings.contacts().fixed()
-                                        && !settings.contacts().addresses().isEmpty()),
-                        environment,
-                        inbox),
+                ClientActor.create(settings.clientCore(), environment, inbox),
                 "murmuration-client",
                 OwnDispatcher.mailboxOn(DispatcherSelector.fromConfig(CLIENT_DISPATCHER)));
         inbox.open(client);

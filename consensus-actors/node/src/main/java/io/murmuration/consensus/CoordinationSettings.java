@@ -704,6 +704,12 @@ public record CoordinationSettings(
                 read.wholeNumber("raft.kept-entries"));
     }
 
+    /** Returns the settings of the node's client. A member has no addresses that could be fixed. */
+    ClientSettings clientCore() {
+        return client.core()
+                .withFixedEndpoints(contacts.fixed() && !contacts.addresses().isEmpty());
+    }
+
     private static Client client(SettingsReader read) {
         ClientSettings usual = ClientSettings.DEFAULT;
         return new Client(

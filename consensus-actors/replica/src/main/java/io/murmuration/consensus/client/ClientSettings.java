@@ -13,7 +13,7 @@ package io.murmuration.consensus.client;
  * @param maxWaiting limit of pending calls, watches included; further calls are rejected, except
  *     that as many again may release something or close sessions
  * @param endsSessionsOnCrash whether the sessions of this process end when its port refuses
- * @param fixedEndpoints whether a redirect is followed only to an endpoint that the client was given
+ * @param fixedEndpoints whether redirects are followed only to endpoints that it was given
  */
 public record ClientSettings(
         long firstBackoffNanos,

@@ -240,8 +240,8 @@ final class Pull {
                         .filter(entry -> !told.contains(entry.key()))
                         .forEach(this::put);
             } else if (!backlog.agrees(covered, page.entries(), told)) {
-                throw new IllegalStateException(
-                        "the site has other keys than its changes have shown, as after an old image of its disk was restored");
+                throw new IllegalStateException("the site has other keys than its changes have shown,"
+                        + " as after an old image of its disk was restored");
             }
             rest.ifPresentOrElse(after -> readSite(place, nextPage(after, page), next), next);
         });
