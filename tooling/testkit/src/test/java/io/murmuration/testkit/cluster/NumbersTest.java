@@ -256,15 +256,15 @@ class NumbersTest {
     }
 
     @Test
-    void aLoweredLimitRefusesOnlyUntilTheOldOneHasRefilledTheBucket(Cluster cluster) {
+    void aLoweredLimitBeginsWithAnEmptyBucketAtWorst(Cluster cluster) {
         Duration period = Duration.ofSeconds(10);
         RateLimiter old = cluster.node(1).coordination().rateLimiter("r", RateLimit.of(10_000, period));
         RateLimiter lowered = cluster.node(2).coordination().rateLimiter("r", RateLimit.of(5, period));
         assertThat(cluster.await(old.tryAcquireAsync(9_000, Duration.ZERO))).isTrue();
 
         assertThat(cluster.await(lowered.tryAcquireAsync(1, Duration.ZERO))).isFalse();
-        assertThat(lowered.retryAfter(1)).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
-        cluster.time().advance(lowered.retryAfter(5));
+        assertThat(lowered.retryAfter(1)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(2));
+        cluster.time().advance(period);
         assertThat(cluster.await(lowered.tryAcquireAsync(5, Duration.ZERO))).isTrue();
         assertThat(cluster.await(lowered.tryAcquireAsync(1, Duration.ZERO))).isFalse();
     }

@@ -170,7 +170,7 @@ class TransientFoundingTest {
                 from(() -> new ByteArrayInputStream(reads[0]++ < 2 ? file : Arrays.copyOf(file, file.length - 60)));
         try (NodeDirectory directory = accepted(disk)) {
             assertThatIOException().isThrownBy(() -> breaking.found(directory, LogSettings.DEFAULT, 1, true));
-            assertThat(directory.groups()).containsExactly("memo", Coordination.STORE);
+            assertThat(directory.groups()).containsExactly(Coordination.STORE);
         }
 
         try (NodeDirectory directory = disk.afterCrash().open()) {
