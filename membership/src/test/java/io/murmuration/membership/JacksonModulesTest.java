@@ -6,6 +6,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.serialization.SerializationExtension;
 import akka.serialization.jackson.JacksonObjectMapperProvider;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.typesafe.config.Config;
@@ -16,8 +17,10 @@ import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,9 +61,7 @@ class JacksonModulesTest {
             List<String> modules =
                     ConfigFactory.load(jars(reversed)).getStringList(ROOT + binding + ".jackson-modules");
 
-            assertThat(modules)
-                    .hasSize(binding.equals("jackson-json") ? 8 : 9)
-                    .contains(OptionalScalaModule.class.getName());
+            assertThat(modules).hasSize(9).contains(OptionalScalaModule.class.getName());
             for (String module : modules) {
                 assertThat(Class.forName(module)).isNotNull();
             }
@@ -95,6 +96,23 @@ class JacksonModulesTest {
                             .getOrCreate("jackson-json", Optional.empty())
                             .getRegisteredModuleIds())
                     .contains(new Added().getTypeId());
+        } finally {
+            system.terminate();
+        }
+    }
+
+    record Ship(Set<String> items) {}
+
+    @Test
+    void aSetOfAStateComesBackUnchangedInAMessageOfJson() throws IOException {
+        ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop", ConfigFactory.load());
+        try {
+            ObjectMapper json = JacksonObjectMapperProvider.get(system).getOrCreate("jackson-json", Optional.empty());
+            Ship ship = new Ship(new LinkedHashSet<>(List.of("c", "a", "b")));
+
+            assertThat(json.readValue(json.writeValueAsBytes(ship), Ship.class).items())
+                    .isInstanceOf(LinkedHashSet.class)
+                    .containsExactly("c", "a", "b");
         } finally {
             system.terminate();
         }

@@ -3,14 +3,20 @@ package io.murmuration.membership.internal.jackson;
 import akka.actor.typed.ActorRef;
 import akka.serialization.Serializer;
 import akka.serialization.jackson.JacksonSerializer;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.lang.reflect.Modifier;
 import java.net.URL;
+import java.time.temporal.Temporal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -31,6 +37,9 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
@@ -57,6 +66,29 @@ public final class Copies {
             LinkedHashSet.class,
             Set.class);
 
+    /** A number in a tree of JSON may come back as another class with the same digits. */
+    private static final Comparator<JsonNode> LEAVES = (first, second) -> first.equals(second)
+                    || (first.isNumber() && second.isNumber() && first.asText().equals(second.asText()))
+            ? 0
+            : 1;
+
+    /** So many levels of fields go into the hash of an element. */
+    private static final int HASHED_LEVELS = 3;
+
+    /** An object and its copy, by their identity. */
+    private record Pair(Object original, Object copy) {
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Pair pair && pair.original == original && pair.copy == copy;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * System.identityHashCode(original) + System.identityHashCode(copy);
+        }
+    }
+
     private record Property(String name, AnnotatedMember member) {}
 
     /**
@@ -64,8 +96,10 @@ public final class Copies {
      *
      * @param properties null unless Jackson writes it field by field
      * @param kinds the classes that the copy of a collection must have
+     * @param extras the fields that a collection declares outside the JDK
      */
-    private record Shape(@Nullable List<Property> properties, boolean hasEquals, List<Class<?>> kinds) {}
+    private record Shape(
+            @Nullable List<Property> properties, boolean hasEquals, List<Class<?>> kinds, List<Property> extras) {}
 
     /** @param path from the object that was compared to the one that has changed */
     private record Change(String path, String what) {
@@ -111,10 +145,11 @@ public final class Copies {
             return new Shape(
                     writer instanceof BeanSerializerBase ? propertiesOf(type, writer) : null,
                     type.getMethod("equals", Object.class).getDeclaringClass() != Object.class,
-                    kindsOf(type));
+                    kindsOf(type),
+                    extrasOf(type));
         } catch (JsonMappingException | NoSuchMethodException e) {
             // Only the serializer of its field can write it.
-            return new Shape(null, false, List.of());
+            return new Shape(null, false, List.of(), List.of());
         }
     }
 
@@ -135,6 +170,28 @@ public final class Copies {
         return properties;
     }
 
+    private List<Property> extrasOf(Class<?> type) {
+        List<Property> extras = new ArrayList<>();
+        if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
+            for (AnnotatedField each : mapper.getSerializationConfig()
+                    .introspectClassAnnotations(type)
+                    .getClassInfo()
+                    .fields()) {
+                if (!isOfJdk(each.getDeclaringClass())
+                        && !each.isTransient()
+                        && !each.hasAnnotation(JsonIgnore.class)
+                        && each.getAnnotated().trySetAccessible()) {
+                    extras.add(new Property(each.getName(), each));
+                }
+            }
+        }
+        return extras;
+    }
+
+    private static boolean isOfJdk(Class<?> type) {
+        return type.getName().startsWith("java.");
+    }
+
     private static boolean hasField(@Nullable Class<?> type, String name) {
         return type != null
                 && (Stream.of(type.getDeclaredFields()).anyMatch(field -> name.equals(field.getName()))
@@ -144,10 +201,13 @@ public final class Copies {
     /** The subclass of a finished collection, such as a cache, has a behavior of its own. */
     private static List<Class<?>> kindsOf(Class<?> type) {
         Class<?> parent = type.getSuperclass();
+        while (parent != null && !isOfJdk(parent)) {
+            parent = parent.getSuperclass();
+        }
         boolean extendsFinished = parent != null
                 && parent.getName().startsWith("java.util.")
                 && !Modifier.isAbstract(parent.getModifiers())
-                && !type.getName().startsWith("java.");
+                && !isOfJdk(type);
         return extendsFinished
                 ? List.of(type)
                 : KINDS.stream().filter(kind -> kind.isAssignableFrom(type)).toList();
@@ -163,8 +223,17 @@ public final class Copies {
             order = queue.comparator();
         } else if (collection instanceof PriorityBlockingQueue<?> queue) {
             order = queue.comparator();
+        } else {
+            order = sortedKeys(collection).map(Spliterator::getComparator).orElse(null);
         }
         return order == null || order.equals(Comparator.naturalOrder()) ? null : order.getClass();
+    }
+
+    /** The JDK's wrappers hide that a set or map is sorted, but its spliterator tells. */
+    private static Optional<Spliterator<?>> sortedKeys(Object collection) {
+        Object keys = collection instanceof Map<?, ?> map ? map.keySet() : collection;
+        Spliterator<?> all = keys instanceof Set<?> set ? set.spliterator() : Spliterators.emptySpliterator();
+        return all.hasCharacteristics(Spliterator.SORTED) ? Optional.of(all) : Optional.empty();
     }
 
     private static Change ofClass(Object original, Object copy, String remedy) {
@@ -180,6 +249,8 @@ public final class Copies {
         }
         if (original instanceof IdentityHashMap) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
+        } else if (sortedKeys(original).isPresent() && sortedKeys(copy).isEmpty()) {
+            return Change.of("it is no longer sorted; declare it as TreeMap or TreeSet, or sort it in the constructor");
         } else if (orderOf(original) != orderOf(copy)) {
             return Change.of("a comparator is not stored; use the natural order, or set it in the constructor");
         } else if (original instanceof BlockingQueue<?> queue
@@ -194,6 +265,8 @@ public final class Copies {
         // The equals of a URL asks a name server.
         if (original instanceof URL ? isAlike : Objects.deepEquals(original, copy)) {
             return null;
+        } else if (original instanceof JsonNode tree && copy instanceof JsonNode read && tree.equals(LEAVES, read)) {
+            return null;
         } else if (!isAlike) {
             return ofClass(original, copy, "declare the field, element or key with its class");
         }
@@ -207,7 +280,10 @@ public final class Copies {
     private final class Walk {
 
         /** Objects with {@code @JsonIdentityInfo} may refer to each other. */
-        private final IdentityHashMap<Object, Object> seen = new IdentityHashMap<>(2);
+        private final Set<Pair> seen = new HashSet<>();
+
+        /** The same in their order, so that a comparison on trial can be taken back. */
+        private final ArrayDeque<Pair> trail = new ArrayDeque<>(2);
 
         @Nullable
         Change compare(@Nullable Object original, @Nullable Object copy) {
@@ -215,7 +291,7 @@ public final class Copies {
                 return null;
             } else if (original == null || copy == null) {
                 // A field that an older state lacks is null, whatever its type.
-                return Optional.empty().equals(copy)
+                return Optional.empty().equals(copy) || copy instanceof NullNode
                         ? null
                         : Change.of((copy == null ? "it is read as null" : "null is read as a value")
                                 + "; let the constructor and the annotations keep it");
@@ -229,10 +305,10 @@ public final class Copies {
 
         private @Nullable Change contents(Object original, Object copy, Shape shape) {
             if (original instanceof Collection<?> first && copy instanceof Collection<?> second) {
-                Change change = ofKind(first, second, shape);
+                Change change = besideElements(first, second, shape);
                 return change != null ? change : elements(first, second, first instanceof Set);
             } else if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
-                Change change = ofKind(first, second, shape);
+                Change change = besideElements(first, second, shape);
                 return change != null ? change : entries(first, second);
             } else if (original instanceof Object[] first && copy instanceof Object[] second) {
                 return elements(Arrays.asList(first), Arrays.asList(second), false);
@@ -244,13 +320,31 @@ public final class Copies {
             return ofValue(original, copy, shape);
         }
 
+        private @Nullable Change besideElements(Object original, Object copy, Shape shape) {
+            Change change = ofKind(original, copy, shape);
+            if (change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()) {
+                return change;
+            }
+            change = fields(original, copy, shape.extras());
+            return change == null
+                    ? null
+                    : new Change(
+                            change.path(),
+                            "only the elements of a collection are stored; move the field out of it, or make it"
+                                    + " transient");
+        }
+
+        private boolean isNew(Pair pair) {
+            return seen.add(pair) && trail.add(pair);
+        }
+
         private @Nullable Change fields(Object original, Object copy, List<Property> properties) {
             if (original.getClass() != copy.getClass()) {
                 return ofClass(
                         original,
                         copy,
                         "declare it with its class, or name the subtypes with @JsonTypeInfo and @JsonSubTypes");
-            } else if (!(original instanceof Record) && seen.put(original, copy) == copy) {
+            } else if (!(original instanceof Record) && !isNew(new Pair(original, copy))) {
                 return null;
             }
             for (Property each : properties) {
@@ -300,6 +394,44 @@ public final class Copies {
             }
             return null;
         }
+
+        /**
+         * Returns the copy of each element in turn: the equal one, or else one with the same
+         * fields, or else any of those left.
+         */
+        private Iterator<?> partners(Collection<?> originals, Collection<?> copies) {
+            Map<Object, Object> left = new HashMap<>();
+            copies.forEach(each -> left.put(each, each));
+            List<@Nullable Object> partners = new ArrayList<>();
+            originals.forEach(each -> partners.add(left.remove(each)));
+            Map<Integer, List<Object>> alike = new HashMap<>();
+            left.values()
+                    .forEach(each -> alike.computeIfAbsent(hash(each, HASHED_LEVELS), first -> new ArrayList<>())
+                            .add(each));
+            int index = 0;
+            for (Object each : originals) {
+                if (each != null && partners.get(index) == null) {
+                    List<Object> candidates = alike.getOrDefault(hash(each, HASHED_LEVELS), List.of());
+                    partners.set(index, candidates.isEmpty() ? null : takeCopy(each, candidates));
+                }
+                index++;
+            }
+            return withRest(originals, partners, alike.values());
+        }
+
+        /** Removes and returns the candidate that is unchanged, or the only one. */
+        private @Nullable Object takeCopy(Object original, List<Object> candidates) {
+            int known = trail.size();
+            for (int i = candidates.size() - 1; i >= 0; i--) {
+                if (candidates.size() == 1 || compare(original, candidates.get(i)) == null) {
+                    return candidates.remove(i);
+                }
+                while (trail.size() > known) {
+                    seen.remove(trail.removeLast());
+                }
+            }
+            return null;
+        }
     }
 
     private static boolean isInOrder(Object copy) {
@@ -311,13 +443,25 @@ public final class Copies {
                 + " what is written of them");
     }
 
-    /** Returns the copy of each element in turn: the equal one, or else any of those left. */
-    private static Iterator<?> partners(Collection<?> originals, Collection<?> copies) {
-        Map<Object, Object> left = new HashMap<>();
-        copies.forEach(each -> left.put(each, each));
-        List<@Nullable Object> partners = new ArrayList<>();
-        originals.forEach(each -> partners.add(left.remove(each)));
-        Iterator<?> rest = left.values().iterator();
+    /** Is the same for an object and its unchanged copy, also if their class has no equals. */
+    private int hash(@Nullable Object value, int levels) {
+        if (value instanceof String || value instanceof Number || value instanceof UUID || value instanceof Temporal) {
+            return value.toString().hashCode();
+        }
+        List<Property> properties =
+                value == null || levels == 0 ? null : shapeOf(value.getClass()).properties();
+        int hash = 0;
+        if (properties != null) {
+            for (Property each : properties) {
+                hash = 31 * hash + hash(each.member().getValue(value), levels - 1);
+            }
+        }
+        return hash;
+    }
+
+    private static Iterator<?> withRest(
+            Collection<?> originals, List<@Nullable Object> partners, Collection<List<Object>> left) {
+        Iterator<?> rest = left.stream().flatMap(List::stream).iterator();
         int index = 0;
         for (Object each : originals) {
             if (each != null && partners.get(index) == null && rest.hasNext()) {

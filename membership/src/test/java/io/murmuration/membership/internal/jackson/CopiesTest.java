@@ -9,13 +9,18 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.LocalTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -35,6 +40,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -109,12 +116,68 @@ class CopiesTest {
             List<byte[]> bytes,
             @JsonIgnore Object own) {}
 
+    @SuppressWarnings("serial") // only Jackson writes it
+    static class Lines extends ArrayList<String> {
+        String owner = "";
+        transient long cache = System.identityHashCode(this);
+
+        Lines of(String name) {
+            owner = name;
+            return this;
+        }
+    }
+
+    record Cart(Lines value) {}
+
+    record Headers(Map<String, String> value) {}
+
+    record Tags(Set<String> value) {}
+
+    record Document(JsonNode value) {}
+
+    record Hashes(Set<Mutable> value) {
+        Hashes {
+            value = new HashSet<>(value);
+        }
+    }
+
+    record Copied(Set<Mutable> value) {
+        Copied {
+            value = Set.copyOf(value);
+        }
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    static class Person {
+        List<Integer> marks = List.of();
+        HashSet<Person> friends = new HashSet<>();
+    }
+
+    private static Set<Mutable> withoutEquals(int count, IntFunction<Object> value) {
+        Set<Mutable> all = new HashSet<>();
+        IntStream.range(0, count).forEach(i -> all.add(new Mutable().with(value.apply(i))));
+        return all;
+    }
+
+    private static ObjectNode node() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
     private static final Map<Integer, String> TWO = Map.of(9, "a", 3, "b");
 
     static Stream<Arguments> changed() {
         return Stream.of(
                 Arguments.of(new Sorted(new TreeMap<>(Comparator.reverseOrder())), "comparator"),
                 Arguments.of(new Names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "comparator"),
+                Arguments.of(new Cart(new Lines().of("ann")), "only the elements"),
+                Arguments.of(new Many(new Lines() {}), "plain collection"),
+                Arguments.of(
+                        new Headers(Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER))),
+                        "sorted"),
+                Arguments.of(new Tags(Collections.synchronizedSet(new TreeSet<>())), "sorted"),
+                Arguments.of(new Document(node().put("price", new BigDecimal("0.12345678901234567890123"))), "format"),
+                Arguments.of(new Document(node().putPOJO("id", new UUID(1, 2))), "format"),
+                Arguments.of(new Hashes(withoutEquals(9, i -> i == 4 ? List.of(4L) : List.of(i))), "with its class"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
                 Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),
                 Arguments.of(new Keys(new IdentityHashMap<>()), "identity"),
@@ -160,6 +223,10 @@ class CopiesTest {
                 new Any(Map.of("n", List.of(1, 1.5, "a", true, Long.MAX_VALUE))),
                 new Maybe(Optional.empty()),
                 new Ring(),
+                new Cart(new Lines()),
+                new Document(null),
+                new Document(
+                        node().put("cents", 5L).set("more", node().arrayNode().add(1.5f))),
                 5L,
                 new Typed(
                         new EnumMap<>(Map.of(DayOfWeek.MONDAY, 1L)),
@@ -181,6 +248,25 @@ class CopiesTest {
         byte[] saved = json.write(state);
 
         assertThat(json.write(json.read(saved).state())).isEqualTo(saved);
+    }
+
+    static Stream<Object> unordered() {
+        List<Person> people = Stream.generate(Person::new).limit(5).toList();
+        for (int i = 0; i < people.size(); i++) {
+            people.get(i).marks = List.of(i);
+            people.get(i).friends.addAll(people);
+        }
+        return Stream.of(
+                new Copied(withoutEquals(20, i -> "seat " + i)),
+                new Hashes(withoutEquals(20, i -> List.of(i / 2))),
+                new Hashes(withoutEquals(20_000, i -> i)),
+                people.get(0));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("unordered")
+    void aSetOfObjectsWithoutEqualsIsSaved(Object state) {
+        assertThat(json(state).write(state)).isNotEmpty();
     }
 
     @SuppressWarnings("unchecked") // it gets only this state
