@@ -129,6 +129,7 @@ public sealed interface CoordinationCommand {
      * Delivers the items of a queue to {@code consumer}, until the handle is closed or the actor
      * stops. Items that it has not settled are then ready for other consumers. The delivery counts
      * only for those whose content it has read, so an item that stops each actor becomes dead.
+     * Of several such items, the one read last becomes dead first, and the others get another try.
      *
      * @param queue made by {@link Coordination#queue}. Its prefetch limits the items in the mailbox
      * @param consumer has to settle each delivery: acknowledges it, or gives it back. If the time

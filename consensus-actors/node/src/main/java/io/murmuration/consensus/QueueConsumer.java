@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,8 +45,8 @@ public final class QueueConsumer implements AutoCloseable {
     /** Why it could not register, as last logged. Used on the client's thread only. */
     private @Nullable Reason logged;
 
-    /** Whether its end counts as a failure of the items that were read and not settled. */
-    private volatile boolean failsRead;
+    /** Whether its end is yet to count as a failure of items that were read and not settled. */
+    private final AtomicBoolean failsRead = new AtomicBoolean();
 
     private volatile boolean closed;
     private volatile @Nullable CoordinationException problem;
@@ -90,11 +91,11 @@ public final class QueueConsumer implements AutoCloseable {
     }
 
     /**
-     * Makes its end count as a delivery of each item that was read and not settled. An actor that
+     * Makes its end count as a delivery of items that were read and not settled. An actor that
      * such an item has stopped cannot say so itself.
      */
     QueueConsumer ofActor() {
-        failsRead = true;
+        failsRead.set(true);
         return this;
     }
 
@@ -164,7 +165,7 @@ public final class QueueConsumer implements AutoCloseable {
     /**
      * Takes no further items, and waits for the tasks that run, if there are any. Items that were
      * not settled are ready for other consumers again, as if never delivered. For an actor, the
-     * delivery counts if it has read the item's content.
+     * delivery may count if it has read the item's content.
      *
      * <p>A task of this consumer, or a callback of this node, may call this and does not wait. The
      * tasks that run keep their items until they have returned.
@@ -175,7 +176,7 @@ public final class QueueConsumer implements AutoCloseable {
     public CompletionStage<Void> stop() {
         closed = true;
         if (threads == null) {
-            if (failsRead) {
+            if (failsRead.getAndSet(false)) {
                 withCall(ConsumerCall::retryRead);
             }
             withCall(ConsumerCall::close);

@@ -248,6 +248,49 @@ class QueueTest {
         TestNode.await(queue::counts, new QueueCounts("actors", 2, 0, 0, 0, 0)::equals);
     }
 
+    /**
+     * Lets actors read batches of four until "bad" is dead, and returns the dead items. Each actor
+     * stops when it has read "bad", or else at the end of its batch.
+     */
+    private List<String> deadOfBatches(int position, int deliveries, boolean stopsAtOnce) throws InterruptedException {
+        Queue queue = coordination
+                .queue("batch " + position + " " + deliveries + " " + stopsAtOnce)
+                .withPrefetch(4)
+                .withDeliveries(deliveries);
+        get(queue.put(IntStream.range(0, 12)
+                .mapToObj(i -> QueueItem.of(i == position ? "bad" : "good " + i))
+                .toArray(QueueItem[]::new)));
+        List<String> dead = List.of();
+        for (int life = 0; life < deliveries + 3 && !dead.contains("bad"); life++) {
+            TestProbe<Delivery> consumer = node.kit.createTestProbe();
+            coordination
+                    .manager()
+                    .tell(new Consume(queue, consumer.ref(), node.kit.system().ignoreRef()));
+            for (int i = 0; i < (stopsAtOnce ? position + 1 : 4); i++) {
+                assertThat(consumer.receiveMessage(LONG).text()).isNotEmpty();
+            }
+            consumer.stop();
+            TestNode.await(queue::counts, counts -> counts.consumers() == 0);
+            dead = get(queue.deadItems(12)).stream().map(DeadItem::text).toList();
+        }
+        return dead;
+    }
+
+    @Test
+    void anItemThatStopsEachActorBecomesDeadAndThoseReadBeforeItDoNot() throws InterruptedException {
+        for (int position = 0; position < 4; position++) {
+            assertThat(deadOfBatches(position, 3, true)).containsExactly("bad");
+        }
+    }
+
+    @Test
+    void anItemThatStopsEachActorAfterItsBatchBecomesDeadAndLaterBatchesDoNot() throws InterruptedException {
+        assertThat(deadOfBatches(0, 2, false)).containsExactly("bad", "good 1", "good 2", "good 3");
+        assertThat(deadOfBatches(2, 2, false)).containsExactly("bad", "good 3");
+        assertThat(deadOfBatches(3, 2, false)).containsExactly("bad");
+        assertThat(deadOfBatches(1, 1, false)).containsExactly("good 0", "bad", "good 2", "good 3");
+    }
+
     @Test
     void anItemThatStopsEachActorBecomesDeadAndThoseBehindItDoNot() throws InterruptedException {
         for (boolean closes : List.of(false, true)) {

@@ -20,7 +20,9 @@ public final class ClaimedItem {
     private final List<Runnable> listeners = new ArrayList<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean lost;
-    private volatile boolean read;
+
+    /** The number of its latest read among those of the consumer; 0 = never read. */
+    private volatile long lastRead;
 
     ClaimedItem(ConsumerCall consumer, Claim claim, QueuedItem item, Bytes key) {
         this.consumer = consumer;
@@ -39,12 +41,12 @@ public final class ClaimedItem {
 
     /** Returns the content, and notes that work on the item has begun. */
     public Bytes read() {
-        read = true;
+        lastRead = consumer.nextRead();
         return item.content();
     }
 
-    boolean wasRead() {
-        return read;
+    long lastRead() {
+        return lastRead;
     }
 
     /** Returns the key that exists in the store while the claim lasts. */

@@ -13,11 +13,14 @@ import io.murmuration.consensus.queue.QueueMessages;
 import io.murmuration.consensus.queue.QueuedItem;
 import io.murmuration.consensus.queue.Subscription;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,8 @@ public final class ConsumerCall implements Subscription.Effects {
     private final Subscription subscription;
     private final IdentityHashMap<Settlement, CompletableFuture<Boolean>> settling = new IdentityHashMap<>();
     private final Map<Claim, ClaimedItem> claimed = new HashMap<>();
+    private final AtomicLong reads = new AtomicLong();
+    private final int deliveriesMax;
 
     /**
      * Creates a consumer, to be started on the client's thread.
@@ -60,6 +65,7 @@ public final class ConsumerCall implements Subscription.Effects {
             GroupClient groupClient, Session session, QueueCommand.Subscribe request, int threads, Listener listener) {
         requests = new SessionRequests(groupClient, session);
         this.listener = listener;
+        deliveriesMax = request.deliveriesMax();
         subscription =
                 threads == 0 ? new Subscription(request, this) : Subscription.withThreads(threads, request, this);
     }
@@ -85,12 +91,32 @@ public final class ConsumerCall implements Subscription.Effects {
         subscription.drain();
     }
 
-    /** Gives back the items that were read and not settled, so that their deliveries count. */
+    long nextRead() {
+        return reads.incrementAndGet();
+    }
+
+    /**
+     * Counts the delivery of the items that may have stopped an actor. Of those that it has read
+     * and not settled, they are the ones that were delivered most often. If that makes them dead,
+     * only the one read last counts, unless no item may be delivered twice. No other item becomes a
+     * suspect meanwhile, so the guilty one has its turn.
+     */
     public void retryRead() {
-        for (ClaimedItem item : List.copyOf(claimed.values())) {
-            if (item.wasRead()) {
-                subscription.settle(new Settlement(item.claim(), QueueCommand.Action.RETRY, 0), requests.nowNanos());
-            }
+        Map<Claim, ClaimedItem> open = new HashMap<>(claimed);
+        settling.keySet().stream()
+                .filter(each -> each.action() != QueueCommand.Action.EXTEND)
+                .forEach(each -> open.remove(each.claim()));
+        List<ClaimedItem> read =
+                open.values().stream().filter(each -> each.lastRead() > 0).toList();
+        int most =
+                read.stream().mapToInt(each -> each.item().deliveries()).max().orElse(0);
+        List<ClaimedItem> suspects =
+                read.stream().filter(each -> each.item().deliveries() == most).toList();
+        if (most >= deliveriesMax && deliveriesMax > 1) {
+            suspects = List.of(Collections.max(suspects, Comparator.comparingLong(ClaimedItem::lastRead)));
+        }
+        for (ClaimedItem item : suspects) {
+            subscription.settle(new Settlement(item.claim(), QueueCommand.Action.RETRY, 0), requests.nowNanos());
         }
     }
 
