@@ -92,7 +92,8 @@ public final class EntityType<M> {
     /**
      * Limits the states, reminders and stored messages of this type together, in bytes as the store
      * counts them. The default is a quarter of the store's quota. The quota admits new work: the
-     * effects of reminders and stored messages may exceed it, so that a backlog is handled.
+     * effects of reminders and stored messages may exceed it, so that a backlog is handled. A
+     * reminder that is repeated, or sets itself again, is new work each time.
      */
     public EntityType<M> withQuota(long bytes) {
         if (bytes < 1) {

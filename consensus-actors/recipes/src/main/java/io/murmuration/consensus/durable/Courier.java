@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message whose effect finds no room in the store lets those of other senders pass that are
  * {@linkplain Pending.Source#depth deeper}, since they finish work and may free the room.
+ * Reminders pass it too, and one that waits for a retry, for its trial or for another release.
  *
  * <p>Pure and single-threaded; times are those of the wall clock.
  */
@@ -129,6 +130,10 @@ public final class Courier {
         long revision;
 
         long nextMillis = NEVER;
+
+        /** The first time that a read has named which was still to come. */
+        long laterMillis = NEVER;
+
         long deliveredMillis;
         boolean mustRepeat;
         boolean hasProgressed;
@@ -140,10 +145,10 @@ public final class Courier {
         /** Whether its item was deleted, at a plain entity. */
         boolean isWithdrawn;
 
-        /** Whether the store has no room for the effect of its item. */
-        boolean lacksRoom;
+        /** The depth up to which messages wait with its item, if other items may pass that. */
+        int heldDepth = EntityQuery.Due.NONE_HELD;
 
-        /** Whether it has gone on to the messages that pass one without room. */
+        /** Whether it has gone on to the items that pass a message which waits. */
         boolean isPassing;
 
         /**
@@ -359,6 +364,9 @@ public final class Courier {
         }
         visit.revision = visit.isPassing ? visit.revision : batch.revision();
         visit.nextMillis = Math.min(visit.nextMillis, batch.nextMillis());
+        if (batch.nextMillis() > nowMillis) {
+            visit.laterMillis = Math.min(visit.laterMillis, batch.nextMillis());
+        }
         visit.items.addAll(batch.items());
         Kept alive = visit.isPassing || batch.items().stream().anyMatch(Item::keepsAlive) ? null : kept.remove(id);
         if (alive != null && alive.runs) {
@@ -393,7 +401,7 @@ public final class Courier {
         visit.trial = Trial.NONE;
         visit.deliveredMillis = 0;
         visit.isWithdrawn = false;
-        visit.lacksRoom = false;
+        visit.heldDepth = EntityQuery.Due.NONE_HELD;
     }
 
     private void leaveRoom(Visit visit) {
@@ -420,6 +428,7 @@ public final class Courier {
         if (item.hasNoTryLeft()) {
             fail(visit, item, ENDS_NODES, nowMillis);
         } else if (failures > 0 && !effects.beginTrial(visit, failures, nowMillis)) {
+            visit.heldDepth = Pending.Source.DEEPEST;
             postpone(visit, "it has failed before, and waits while others that have failed are tried", nowMillis);
         } else {
             visit.takesRoom = failures > 0;
@@ -510,7 +519,11 @@ public final class Courier {
             case FAILED -> fail(visit, item, ending.why(), nowMillis);
             case FATAL -> postpone(visit, ending.why(), nowMillis);
             case POSTPONED -> {
-                visit.lacksRoom = ending.loss() != null && ending.loss().reason() == Reason.QUOTA;
+                if (ending.loss() != null && ending.loss().reason() == Reason.QUOTA) {
+                    visit.heldDepth = item.value().source().depth();
+                } else if (ending.loss() != null && ending.loss().reason() == Reason.UNSUPPORTED) {
+                    visit.heldDepth = Pending.Source.DEEPEST;
+                }
                 if (visit.trial == Trial.OPEN) {
                     visit.error = ending.why();
                     closeTrial(visit);
@@ -562,18 +575,23 @@ public final class Courier {
 
     /** The read or the write for an entity has failed. */
     public void failed(String id, CoordinationException why, long nowMillis) {
-        postpone(visitOf(id), String.valueOf(why.getMessage()), nowMillis);
+        Visit visit = visitOf(id);
+        if (why.reason() == Reason.QUOTA) {
+            // There is no room to set its item aside.
+            visit.heldDepth = Pending.Source.DEEPEST;
+        }
+        postpone(visit, String.valueOf(why.getMessage()), nowMillis);
     }
 
-    /** A reminder that has to wait holds nothing else up, and a message all behind it. */
+    /** A reminder that has to wait holds nothing else up, and a message what cannot pass it. */
     private void postpone(Visit visit, String why, long nowMillis) {
         if (visit.item == null || !visit.item.isReminder()) {
             visit.items.clear();
         }
         visit.mustRepeat = true;
         effects.postponed(visit.id, why);
-        if (visit.lacksRoom && visit.item != null && !visit.item.isReminder()) {
-            int depth = visit.item.value().source().depth();
+        int depth = visit.heldDepth;
+        if (depth != EntityQuery.Due.NONE_HELD && visit.item != null && !visit.item.isReminder()) {
             leaveItem(visit);
             visit.isPassing = true;
             effects.read(new EntityQuery.Due(targets.apply(visit.id), nowMillis, depth));
@@ -588,7 +606,7 @@ public final class Courier {
         if (visit.mustRepeat) {
             int pauses = visit.hasProgressed ? 0 : visit.pauses;
             // What is due now would only meet the same obstacle, unless the visit has got further.
-            long next = visit.nextMillis > nowMillis || visit.hasProgressed ? visit.nextMillis : NEVER;
+            long next = visit.nextMillis > nowMillis || visit.hasProgressed ? visit.nextMillis : visit.laterMillis;
             long due = Math.max(nowMillis, Math.min(next, nowMillis + pauseMillis(pauses)));
             appoint(new Appointment(due, visit.id, visit.sinceMillis, pauses + 1));
         } else if (visit.nextMillis != NEVER) {

@@ -69,7 +69,7 @@ public final class DurableLife<C> {
 
         /** Only a reminder is likely to be cancelled between its read and its turn. */
         private Step.@Nullable Settlement toCheck() {
-            return settlement != null && settlement.name().startsWith(EntityKeys.REMINDER) ? settlement : null;
+            return settlement != null && settlement.isOfReminder() ? settlement : null;
         }
     }
 

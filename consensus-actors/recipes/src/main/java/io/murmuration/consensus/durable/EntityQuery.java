@@ -31,8 +31,8 @@ public sealed interface EntityQuery {
     /**
      * Reads the first reminders and messages of an entity that are due.
      *
-     * @param heldDepth of a message whose effect has no room, to read only the messages that may
-     *     pass it; that visits all before them
+     * @param heldDepth of a message that has to wait, to read only what may pass it: the reminders
+     *     and the deeper messages; that visits all before them
      */
     record Due(Target entity, long nowMillis, int heldDepth) implements EntityQuery {
 

@@ -65,49 +65,37 @@ final class EntityReads {
                 : new EntityQuery.Loaded(Verdict.STALE, revision, state == null ? null : state.value());
     }
 
+    /**
+     * A reminder comes behind the messages that were stored before it was due, unless they wait. No
+     * message passes one of its own sender.
+     */
     private Collected due(EntityQuery.Due due) {
         Bytes prefix = due.entity().pending();
         Collected batch = new Collected(due.nowMillis());
-        if (due.heldDepth() == EntityQuery.Due.NONE_HELD) {
-            collectInOrder(prefix, batch);
-        } else {
-            collectDeeper(prefix, due.heldDepth(), batch);
-        }
-        return batch;
-    }
-
-    /** A reminder comes behind the messages that were stored before it was due. */
-    private void collectInOrder(Bytes prefix, Collected batch) {
         List<Item> sorted = new ArrayList<>();
         keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.REMINDER)), entry -> sorted.add(item(prefix, entry)));
         sorted.sort(Comparator.comparingLong(batch::dueMillis));
         ArrayDeque<Item> reminders = new ArrayDeque<>(sorted);
+        Set<Long> held = new TreeSet<>();
         keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> {
-            Item message = item(prefix, entry);
-            long sentMillis = message.value().source().sentMillis();
-            while (!reminders.isEmpty() && batch.dueMillis(reminders.element()) <= sentMillis) {
+            Pending.Source source = Pending.Source.of(entry.value());
+            if (source.depth() <= due.heldDepth() || held.contains(source.sender())) {
+                held.add(source.sender());
+                return due.heldDepth() < Pending.Source.DEEPEST;
+            }
+            while (!reminders.isEmpty() && batch.dueMillis(reminders.element()) <= source.sentMillis()) {
                 batch.addReminder(reminders.remove());
             }
+            Item message = item(prefix, entry);
             boolean isAdded = batch.addMessage(message);
-            if (!isAdded) {
+            if (!isAdded && batch.dueMillis(message) <= due.nowMillis()) {
+                // The batch is full, and the next one begins with this message.
                 reminders.clear();
             }
             return isAdded;
         });
         reminders.forEach(batch::addReminder);
-    }
-
-    /** No message passes one of its own sender. */
-    private void collectDeeper(Bytes prefix, int heldDepth, Collected batch) {
-        Set<Long> held = new TreeSet<>();
-        keys.scan(KeyRange.prefix(prefix.concat(EntityKeys.MESSAGE)), entry -> {
-            Pending.Source source = Pending.Source.of(entry.value());
-            if (source.depth() > heldDepth && !held.contains(source.sender())) {
-                return batch.addMessage(item(prefix, entry));
-            }
-            held.add(source.sender());
-            return true;
-        });
+        return batch;
     }
 
     private static Item item(Bytes prefix, KeyValue entry) {

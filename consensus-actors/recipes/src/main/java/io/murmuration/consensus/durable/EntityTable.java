@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The quota of a type admits new work, and does not hold up the effect of a stored reminder or
  * message. In a full store, such an effect may use the more of {@link Reserve#WORK}, the more
  * effects have led to it: 1/2, 2/3, 3/4 and so on. So the steps that begin work cannot take the
- * room of those that finish it.
+ * room of those that finish it. A reminder that comes again, because it is repeated or its effect
+ * sets it anew, finishes nothing: its effect is new work.
  */
 public final class EntityTable {
 
@@ -254,7 +255,7 @@ public final class EntityTable {
         /** Whether it moves a message out of the way, or back. No quota holds that up. */
         private boolean isHousekeeping;
 
-        /** Whether it is the effect of a stored reminder or message, and the depth of that. */
+        /** Whether it ends a stored reminder or message, and the depth of that. */
         private boolean settles;
 
         private int depth;
@@ -302,7 +303,6 @@ public final class EntityTable {
             Step.Change change = step.change();
             limit(type, quotaOf(entity));
             if (step.settlement() != null) {
-                settles = true;
                 settle(entity, step.settlement());
             }
             long sender = type.state(entity.id()).fingerprint() | 1;
@@ -317,6 +317,10 @@ public final class EntityTable {
                 remind(entity, change.reminders());
             }
             change.sends().forEach(this::send);
+            settles = step.settlement() != null
+                    && values.getOrDefault(
+                                    entity.pending().concat(step.settlement().name()), Optional.empty())
+                            .isEmpty();
         }
 
         private void settle(Target entity, Step.Settlement settlement) {
@@ -338,7 +342,7 @@ public final class EntityTable {
             } else if (settlement.error() != null) {
                 Pending old = Pending.decode(entry.value());
                 isHousekeeping = true;
-                if (settlement.name().startsWith(EntityKeys.REMINDER)) {
+                if (settlement.isOfReminder()) {
                     // It keeps its name, so that it can still be cancelled or replaced.
                     set(type, key, old.resting().encode());
                 }

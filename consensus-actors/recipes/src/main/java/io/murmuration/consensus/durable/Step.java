@@ -57,5 +57,10 @@ public record Step(
             Bytes name,
             long revision,
             Pending.@Nullable Progress next,
-            @Nullable String error) {}
+            @Nullable String error) {
+
+        public boolean isOfReminder() {
+            return name.startsWith(EntityKeys.REMINDER);
+        }
+    }
 }

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.MissedTicks;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.entity.Loss;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,6 +18,7 @@ class CourierTest implements Courier.Effects {
     private static final long LATER = 100_000;
 
     private final List<String> written = new ArrayList<>();
+    private final List<Integer> heldDepths = new ArrayList<>();
     private final Trials trials = new Trials();
     private final Courier courier =
             new Courier(id -> new Target("cart", 1, 0, id), Compare.leads("slot", 1), 2, 10, this);
@@ -55,6 +59,28 @@ class CourierTest implements Courier.Effects {
         assertThat(written).containsExactly("set aside");
     }
 
+    @Test
+    void remindersPassAMessageThatWaitsForAnotherRelease() {
+        Item message = new Item(EntityKeys.message(1), 8, Pending.of(new Payload(1, "", "", Bytes.EMPTY)));
+        courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER), LATER);
+        courier.delivered("ann", Ending.postponed(Loss.dropped(Reason.UNSUPPORTED, "it is too new")), LATER);
+
+        assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
+    }
+
+    @Test
+    void remindersPassAMessageThatCannotBeSetAsideInAFullStore() {
+        Pending spent = new Pending(
+                new Pending.Progress(0, 0, Item.MAX_FAILURES), null, "", new Payload(1, "", "", Bytes.EMPTY));
+        Item message = new Item(EntityKeys.message(1), 8, spent);
+        courier.listed(new EntityQuery.Page(7, List.of(new EntityQuery.Appointment("ann", 0))), LATER);
+        courier.read("ann", new EntityQuery.Batch(8, List.of(message), Courier.NEVER), LATER);
+        courier.failed("ann", CoordinationException.refused(Reason.QUOTA, "the store is full"), LATER);
+
+        assertThat(heldDepths).containsExactly(EntityQuery.Due.NONE_HELD, Pending.Source.DEEPEST);
+    }
+
     @Override
     public void write(Step step) {
         Pending.Progress next = step.settlement().next();
@@ -67,7 +93,9 @@ class CourierTest implements Courier.Effects {
     }
 
     @Override
-    public void read(EntityQuery.Due query) {}
+    public void read(EntityQuery.Due query) {
+        heldDepths.add(query.heldDepth());
+    }
 
     @Override
     public void withdraw(String id) {

@@ -93,10 +93,8 @@ class TrialsTest {
 
         @Override
         public void read(EntityQuery.Due query) {
-            after(
-                    1,
-                    () -> courier.read(
-                            own, new EntityQuery.Batch(revision, List.of(stored.get(own)), Courier.NEVER), now));
+            List<Item> items = query.heldDepth() == EntityQuery.Due.NONE_HELD ? List.of(stored.get(own)) : List.of();
+            after(1, () -> courier.read(own, new EntityQuery.Batch(revision, items, Courier.NEVER), now));
         }
 
         @Override

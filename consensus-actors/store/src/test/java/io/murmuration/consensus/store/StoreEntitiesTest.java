@@ -7,12 +7,14 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.Grant;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.MissedTicks;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.durable.EntityCodec;
 import io.murmuration.consensus.durable.EntityCommand;
 import io.murmuration.consensus.durable.EntityQuery;
 import io.murmuration.consensus.durable.Item;
 import io.murmuration.consensus.durable.Payload;
+import io.murmuration.consensus.durable.Pending;
 import io.murmuration.consensus.durable.Step;
 import io.murmuration.consensus.durable.Target;
 import io.murmuration.consensus.lock.LockMessages;
@@ -22,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of entities, at the store itself. */
 class StoreEntitiesTest {
@@ -134,6 +138,70 @@ class StoreEntitiesTest {
         assertThat(read(new EntityQuery.Due(desk, 1, 1)))
                 .extracting(Item::describe)
                 .containsExactly("message bob2");
+    }
+
+    private static Step.Reminder reminder(long periodMillis) {
+        var repetition = periodMillis == 0 ? null : new Pending.Repetition(periodMillis, MissedTicks.LATEST);
+        return new Step.Reminder("r", Pending.at(5, repetition, MESSAGE));
+    }
+
+    @Test
+    void aReminderComesBehindTheEarlierMessagesThatCanBeDelivered() {
+        Target ann = new Target("cart", 1, 0, "ann");
+        apply(0, new Step(ann, leads(), 0, null, Step.Change.of(reminder(0))));
+        apply(0, send(ann, "early"));
+        apply(0, new EntityCommand.Send(ann, "", MESSAGE, 6));
+
+        assertThat(read(new EntityQuery.Due(ann, 9)))
+                .extracting(Item::describe)
+                .containsExactly("message early", "reminder 'r'", "a message");
+        assertThat(read(new EntityQuery.Due(ann, 9, 0)))
+                .extracting(Item::describe)
+                .containsExactly("reminder 'r'");
+    }
+
+    @Test
+    void aReminderWaitsForEarlierMessagesThatDoNotFitIntoTheBatch() {
+        Target ann = new Target("cart", 1, 0, "ann");
+        apply(0, new Step(ann, leads(), 0, null, Step.Change.of(reminder(0))));
+        for (int i = 0; i < 17; i++) {
+            apply(0, send(ann, "early"));
+        }
+
+        assertThat(read(new EntityQuery.Due(ann, 9))).hasSize(16).noneMatch(Item::isReminder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReminderThatComesAgainCannotGrowItsTypeBeyondTheQuota(boolean setsItself) {
+        Compare guard = leads();
+        Target ann = new Target("cart", 1, 2_000, "ann");
+        apply(0, new Step(ann, guard, 0, null, Step.Change.of(reminder(setsItself ? 0 : 1))));
+        apply(0, new EntityCommand.Send(new Target("cart", 1, 0, "bob"), "", MESSAGE, 0));
+        BiConsumer<Integer, Boolean> tick = (bytes, isLast) -> {
+            Item item = read(new EntityQuery.Due(ann, 9)).get(0);
+            var next = setsItself ? null : item.value().progress();
+            List<Step.Reminder> reminders =
+                    isLast ? List.of(new Step.Reminder("r", null)) : setsItself ? List.of(reminder(0)) : List.of();
+            var change = new Step.Change(false, Bytes.of("x".repeat(bytes)), reminders, List.of());
+            apply(
+                    0,
+                    new Step(
+                            ann,
+                            guard,
+                            Step.ANY,
+                            new Step.Settlement(item.name(), item.revision(), next, null),
+                            change));
+        };
+        tick.accept(500, false);
+
+        assertThat(Stores.refused(() -> tick.accept(1_400, false)).reason()).isEqualTo(Reason.QUOTA);
+        for (int i = 0; i < 10; i++) {
+            apply(0, new EntityCommand.Send(new Target("cart", 1, 0, "bob"), "", MESSAGE, 0));
+        }
+        tick.accept(500, false);
+        tick.accept(1_400, true);
+        assertThat(read(new EntityQuery.Due(ann, 9))).isEmpty();
     }
 
     @Test

@@ -215,17 +215,19 @@ class DurableEntitiesTest {
 
     @Test
     @MurmurationTest(nodes = 1, config = SMALL)
-    void aFullStoreDelaysAMessageAndLaterRemindersWithoutFailingThem() {
+    void aFullStoreDelaysAMessageWithoutFailingItAndLaterRemindersPassIt() {
         sendWithoutRoom();
-        books.run("ann", notes -> Effect.none().remind("r", Duration.ofSeconds(1), new Note("fired")));
-        pass(60);
-        assertThat(books.read("ann")).isEmpty();
+        books.run("ann", notes -> Effect.none().remind("r", Duration.ofSeconds(20), new Note("fired")));
+        IntStream.range(0, 20).forEach(i -> books.entity("ann").send(new Note("n")));
+        pass(21);
+        assertThat(books.read("ann")).isEqualTo("fired");
+        pass(39);
         assertThat(books.at(books.places.get("ann")).stats().late()).isGreaterThan(Duration.ofSeconds(50));
 
         cluster.await(cluster.leader().coordination().kv().delete("big"));
         pass(20);
 
-        assertThat(books.read("ann")).hasSize(150_006).endsWith("x fired");
+        assertThat(books.read("ann")).hasSize(150_046).startsWith("fired x");
         assertThat(books.events).noneMatch(WorkerEvent.SetAside.class::isInstance);
     }
 

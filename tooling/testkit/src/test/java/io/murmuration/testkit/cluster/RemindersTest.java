@@ -242,7 +242,7 @@ class RemindersTest {
     }
 
     @Test
-    void aReminderComesBehindTheMessagesThatWereStoredBeforeItWasDue() {
+    void aReminderPassesAMessageThatWaitsForItsRetry() {
         books.poisons.add("early");
         books.startAll().run("ann", notes -> Effect.none().remind("r", Duration.ofSeconds(2), new Note("fired")));
         cluster.await(books.entity("ann").send(new Note("early")));
@@ -251,7 +251,7 @@ class RemindersTest {
         books.poisons.clear();
         pass(10);
 
-        assertThat(books.read("ann")).isEqualTo("early fired late");
+        assertThat(books.read("ann")).isEqualTo("fired early late");
     }
 
     @Test

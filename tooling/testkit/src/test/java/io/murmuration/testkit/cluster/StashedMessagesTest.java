@@ -194,6 +194,21 @@ class StashedMessagesTest {
         assertThat(handled).containsExactly("first", "second");
     }
 
+    @Test
+    void aReminderEndsTheStashingAndTheMessageIsHandledOnce() {
+        behavior = entity -> {
+            entity.remind("r", Duration.ofSeconds(2), "loaded");
+            return loading(entity);
+        };
+        send("first", "second");
+        pass(12);
+
+        assertThat(handled).containsExactly("first", "second");
+        pass(70);
+        assertThat(handled).hasSize(2);
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
     record Service(@Nullable Service next) {}
 
     private final class Account extends AbstractBehavior<String> {

@@ -33,6 +33,9 @@ final class StashedMessages {
         /** Completes with the work that confirms it. */
         final CompletableFuture<CompletionStage<?>> handled = new CompletableFuture<>();
 
+        /** That of its last delivery. */
+        CompletableFuture<CompletionStage<?>> delivery = handled;
+
         CompletionStage<?> work = NO_WORK;
 
         /** Whether the behavior has certainly got it from the stash. */
@@ -49,13 +52,16 @@ final class StashedMessages {
     private final List<Waiting> all = new ArrayList<>();
     private List<@Nullable Object> restarts;
 
+    /** The message that was handled between two of its deliveries. The next one confirms it. */
+    private @Nullable Waiting unconfirmed;
+
     StashedMessages(SlotRun run, Behavior<?> behavior) {
         this.run = run;
         restarts = AkkaStash.restartsOf(behavior);
     }
 
     boolean isEmpty() {
-        return all.isEmpty();
+        return all.isEmpty() && unconfirmed == null;
     }
 
     /** Returns the work that confirms a message which has just been stashed. */
@@ -68,6 +74,13 @@ final class StashedMessages {
     /** Does the same for one that an earlier delivery has left in a stash; null for another. */
     @Nullable
     CompletionStage<?> again(Stored message) {
+        Waiting done = unconfirmed;
+        if (done != null && !message.settlement().isOfReminder()) {
+            unconfirmed = null;
+            if (done.message.settlement().name().equals(message.settlement().name())) {
+                return await(done);
+            }
+        }
         for (Waiting each : all) {
             if (each.message.settlement().name().equals(message.settlement().name())
                     && each.message.packed().manifest().equals(message.packed().manifest())
@@ -81,6 +94,7 @@ final class StashedMessages {
 
     private CompletionStage<?> await(Waiting waiting) {
         CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
+        waiting.delivery = delivery;
         run.region.timing().after(PATIENCE, () -> fail(delivery, "its entity has kept it in a stash"));
         return delivery.thenCompose(work -> work.thenApply(done -> true));
     }
@@ -110,7 +124,7 @@ final class StashedMessages {
         }
     }
 
-    private static boolean hasLeft(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
+    private boolean hasLeft(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
         if (!waiting.stashes.have(waiting.element)) {
             // It may have gone to another stash.
             waiting.stashes.follow(actor, now);
@@ -119,6 +133,11 @@ final class StashedMessages {
             waiting.isUnstashed = false;
             return false;
         } else if (Behavior.isAlive(now) || waiting.isUnstashed) {
+            // The name of a reminder may be used again, so it does not identify one.
+            if (waiting.delivery.isCompletedExceptionally()
+                    && !waiting.message.settlement().isOfReminder()) {
+                unconfirmed = waiting;
+            }
             waiting.handled.complete(waiting.work);
             return true;
         }
