@@ -36,7 +36,8 @@ public final class SharedCounter {
      * Removes what has reached this node of the counter, and so frees its memory. The counter is
      * then zero. Additions of other members that have not arrived yet survive. So may older
      * counts of a member that runs milestone 3 or 4, and those that the other side of a partition
-     * folds. The share of a crashed process is freed only when the state is half full.
+     * folds. The share of a silent or crashed process is freed only when the state is half full.
+     * Its old count then survives with any addition to it that has not arrived yet.
      *
      * @return whether there was anything to remove
      */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -114,13 +115,17 @@ final class Counters {
         writes.replace(replica().entries(OWNERS, key), new Entry(writes.nextDot(), OWNERS, key, value, 0), nowNanos);
     }
 
-    /** Removes what this member has seen of a counter, and returns whether there was anything. */
-    boolean remove(Name name, long nowNanos) {
+    /**
+     * Removes what this member has seen of a counter, and returns whether there was anything.
+     *
+     * @param mayGoOn says whether a later sum is expected of the owner of a share
+     */
+    boolean remove(Name name, Predicate<Peer> mayGoOn, long nowNanos) {
         boolean existed = replica().count(name) != 0;
         for (List<Entry> share : copies(replica().keys(name).values())) {
             if (!share.get(0).key().equals(OFFSET)) {
                 existed = true;
-                removeShare(share, nowNanos);
+                removeShare(share, mayGoOn, nowNanos);
             }
         }
         long total = replica().total(name);
@@ -131,10 +136,12 @@ final class Counters {
         return existed;
     }
 
-    private void removeShare(List<Entry> entries, long nowNanos) {
+    private void removeShare(List<Entry> entries, Predicate<Peer> mayGoOn, long nowNanos) {
         Entry share = entries.get(0);
+        Ownership ownership = ownershipOf(share.key());
         if (replica().entries(OWNERS, share.key()).isEmpty()
-                || share.dot().writer().equals(writes.writer())) {
+                || share.dot().writer().equals(writes.writer())
+                || (ownership != null && !mayGoOn.test(ownership.owner()))) {
             writes.remove(entries, nowNanos);
             return;
         }
@@ -151,7 +158,7 @@ final class Counters {
     void applyRemovals(long nowNanos) {
         Writer writer = writes.writer();
         String own = keyOf(writer);
-        for (List<Entry> removals : copies(replica().keys(REMOVALS).values())) {
+        for (List<Entry> removals : removalsWhere(each -> each.equals(own) || ownershipOf(each) == null)) {
             Name name = counterOf(removals.get(0));
             String key = shareOf(removals.get(0));
             List<Entry> share = name == null ? List.of() : replica().entries(name, own);
@@ -266,15 +273,32 @@ final class Counters {
 
     /** Removes the removals that came after their share was folded, and change no sum. */
     void forgetLateRemovals(long nowNanos) {
-        for (List<Entry> removals : copies(replica().keys(REMOVALS).values())) {
-            String key = shareOf(removals.get(0));
-            Name name = counterOf(removals.get(0));
-            if (replica().entries(OWNERS, key).isEmpty()
-                    && (name == null
-                            || replica().keys(name).values().stream().noneMatch(share -> hasFold(share, key)))) {
+        for (List<Entry> removals :
+                removalsWhere(key -> replica().entries(OWNERS, key).isEmpty())) {
+            if (!isOfFold(removals.get(0))) {
                 writes.remove(removals, nowNanos);
             }
         }
+    }
+
+    /** Removes those removals of a writer that change no sum, while the state is half full. */
+    void makeRoom(Writer writer, long nowNanos) {
+        String key = keyOf(writer);
+        String next = replica().keys(REMOVALS).higherKey(key + " ");
+        while (writes.isHalfFull() && next != null && next.startsWith(key + " ")) {
+            List<Entry> removals = replica().entries(REMOVALS, next);
+            Name name = counterOf(removals.get(0));
+            if (name == null || (replica().entries(name, key).isEmpty() && !isOfFold(removals.get(0)))) {
+                writes.remove(removals, nowNanos);
+            }
+            next = replica().keys(REMOVALS).higherKey(next);
+        }
+    }
+
+    private boolean isOfFold(Entry removal) {
+        Name name = counterOf(removal);
+        return name != null
+                && replica().keys(name).values().stream().anyMatch(share -> hasFold(share, shareOf(removal)));
     }
 
     /**
@@ -334,6 +358,23 @@ final class Counters {
     private List<List<Entry>> removalsOf(Writer writer) {
         String key = keyOf(writer);
         return copies(replica().keys(REMOVALS).subMap(key + " ", key + "!").values());
+    }
+
+    /** Returns the removals of the shares whose key passes a test, and visits no others. */
+    private List<List<Entry>> removalsWhere(Predicate<String> which) {
+        NavigableMap<String, List<Entry>> all = replica().keys(REMOVALS);
+        List<List<Entry>> found = new ArrayList<>();
+        String next = all.ceilingKey("");
+        while (next != null) {
+            int space = next.indexOf(' ');
+            String key = next.substring(0, Math.max(0, space));
+            String end = space < 0 ? next + "\0" : key + "!";
+            if (which.test(key)) {
+                found.addAll(copies(all.subMap(next, end).values()));
+            }
+            next = all.ceilingKey(end);
+        }
+        return found;
     }
 
     private List<Entry> removalsOf(String key, Name counter) {

@@ -80,6 +80,11 @@ final class Folding {
         return due ? dueAt - nowNanos : Channel.NEVER;
     }
 
+    /** Returns whether writes of the process are expected. When room is short, only of members. */
+    boolean mayGoOn(Peer owner) {
+        return partners.isMember(owner) || !writes.isHalfFull();
+    }
+
     /** Returns whether an heir may have this writer: not if its last writes may be elsewhere. */
     boolean mayBequeath(Writer writer) {
         return !claimed.contains(writer) || inherited.contains(writer);
@@ -130,6 +135,7 @@ final class Folding {
             }
         }
         foldClaimed(apart.size(), nowNanos);
+        makeRoom(self, isFirst, Math.max(apart.size(), partners.mostApart()), nowNanos);
         if (!due && (!endedAt.isEmpty() || !claimed.isEmpty())) {
             due = true;
             dueAt = nowNanos + SPREAD_NANOS / 10;
@@ -151,6 +157,21 @@ final class Folding {
                 .filter(each ->
                         !each.writer().equals(writes.writer()) && each.writer().compareTo(far) > 0)
                 .toList();
+    }
+
+    /** Gives up the removals that no member is about to apply, if room is short. */
+    private void makeRoom(Peer self, boolean isFirst, int apart, long nowNanos) {
+        if (!writes.isHalfFull()) {
+            return;
+        }
+        for (Counters.Ownership each : counters.ownerships()) {
+            boolean waits = each.owner().equals(self)
+                    ? claimed.contains(each.writer()) && !mayFold(each.writer(), apart)
+                    : isFirst && !mayGoOn(each.owner());
+            if (waits) {
+                counters.makeRoom(each.writer(), nowNanos);
+            }
+        }
     }
 
     private boolean isOrphan(Peer owner, Set<String> apart) {
