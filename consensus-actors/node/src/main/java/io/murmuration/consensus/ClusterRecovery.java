@@ -21,7 +21,6 @@ import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.Ready.StorageAppend;
 import io.murmuration.consensus.raft.SnapshotMeta;
-import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Creates a new cluster of one node from the directory of a single node, after the majority was
  * lost permanently.
  *
- * <p>The new cluster has a new id, and nodes of the former one stop serving when they see it. All
+ * <p>The new cluster has a new id, so that nodes of the former one cannot join it by mistake. All
  * entries of the log are used, committed or not. Revisions, tokens and ids continue at the wall
  * clock's microseconds since 1970, or 2^40 higher if they are ahead of it; see {@code
  * docs/operation/recovery.md}.
@@ -108,16 +107,9 @@ public final class ClusterRecovery {
 
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
-        NewCluster cluster = new NewCluster(directory::successorDisk);
-        // With an arbiter, the record stops the former cluster, and A-12 needs an unrelated id.
-        GenerationNote note = directory.note();
-        if (directory.standing() instanceof Standing.Initialised former
-                && (note == null || GenerationNote.isRestored(note))) {
-            long next = ClusterIdLineage.successorOf(former.clusterId(), cluster.drawId());
-            cluster = new NewCluster(next, directory::successorDisk, LogSettings.DEFAULT);
-        }
         directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
-        return new ClusterRecovery(directory, cluster, null).recover(GroupReplay::address, QuietTimes.LEAST);
+        return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), null)
+                .recover(GroupReplay::address, QuietTimes.LEAST);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.murmuration.consensus.bootstrap;
 
 import io.murmuration.consensus.bootstrap.Fleet.Instance;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Certainty;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.State;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
@@ -20,6 +21,9 @@ public final class Continuity {
     /** The cluster of which this process is sure; 0 = none. */
     private long sure;
 
+    /** The cluster that has begun to serve while seeds were silent; 0 = none. */
+    private long presumed;
+
     private @Nullable List<Address> seeds;
     private String why = "";
     private @Nullable Long unsureSinceNanos;
@@ -29,8 +33,11 @@ public final class Continuity {
         sure = cluster;
     }
 
-    public boolean isSureOf(long cluster) {
-        return cluster == sure;
+    public Certainty certaintyOf(long cluster) {
+        if (cluster == sure) {
+            return Certainty.SURE;
+        }
+        return cluster == presumed ? Certainty.PRESUMING : Certainty.UNSURE;
     }
 
     /** The seeds list these addresses now; none if this node has no seeds. */
@@ -38,7 +45,7 @@ public final class Continuity {
         seeds = List.copyOf(addresses);
     }
 
-    /** Returns why the node is unsure, as the last {@link #look} has found. */
+    /** Returns why the node must not serve, as the last {@link #look} has found; else empty. */
     public String why() {
         return why;
     }
@@ -50,37 +57,59 @@ public final class Continuity {
      *     seeds names. By T-1, nobody with that list has founded a cluster while it was silent
      */
     public long look(long cluster, Fleet fleet, boolean isAwaited, long nowNanos) {
-        if (isSureOf(cluster)) {
+        why = "";
+        if (cluster == sure) {
             return 0;
         }
         long since = unsureSinceNanos == null ? nowNanos : unsureSinceNanos;
         unsureSinceNanos = since;
-        boolean needsAll = !isAwaited || nowNanos - since < PATIENCE_NANOS;
         List<Instance> others = fleet.instances().stream()
                 .filter(each -> each.member().isLive() && !each.name().equals(fleet.self()))
                 .toList();
-        List<Instance> witnesses = others.stream()
-                .filter(each -> each.advertisement().state() == State.INITIALISED
-                        && !each.advertisement().isUnsure())
-                .toList();
-        String open = witnesses.stream().anyMatch(each -> each.isFor(cluster))
-                ? ""
-                : whyOpen(cluster, fleet, others, needsAll);
+        String open = has(others, cluster, Certainty.SURE) ? "" : whyOpen(cluster, fleet, others, true);
         if (open.isEmpty()) {
             sure = cluster;
             seeds = null;
             unsureSinceNanos = null;
             return 0;
         }
+        boolean hasWaited = isAwaited && nowNanos - since >= PATIENCE_NANOS;
+        if (has(others, cluster, Certainty.PRESUMING)
+                || (hasWaited && whyOpen(cluster, fleet, others, false).isEmpty())) {
+            presumed = cluster;
+        }
+        List<Instance> rivals =
+                others.stream().filter(each -> isRival(each, cluster, fleet)).toList();
+        if (presumed == cluster && seeds != null) {
+            // Only the seeds were in doubt. A trial elsewhere, or a node that waits, stops nothing.
+            rivals = fleet.listed(seeds).stream()
+                    .filter(rivals::contains)
+                    .filter(each -> each.advertisement().isTransient()
+                            && each.advertisement().certainty() != Certainty.UNSURE)
+                    .toList();
+            if (rivals.isEmpty()) {
+                return 0;
+            }
+            open = whyOpen(cluster, fleet, rivals, true);
+        }
         why = "this node continues from its files or joins one that does, and serves when it knows that no newer"
                 + " cluster exists: " + open;
-        return witnesses.stream()
+        return rivals.stream()
                 .filter(each -> each.advertisement().isTransient()
                         && each.advertisement().replicaId() != 0
-                        && isRival(each, cluster, fleet))
+                        && each.advertisement().certainty() == Certainty.SURE
+                        && (presumed != cluster || seeds != null))
                 .mapToLong(each -> each.advertisement().clusterId())
                 .findFirst()
                 .orElse(0);
+    }
+
+    private static boolean has(List<Instance> members, long cluster, Certainty certainty) {
+        return members.stream()
+                .map(Instance::advertisement)
+                .anyMatch(said -> said.state() == State.INITIALISED
+                        && said.clusterId() == cluster
+                        && said.certainty() == certainty);
     }
 
     /** A node that has entered this cluster founds no other, but an empty one may be doing so. */

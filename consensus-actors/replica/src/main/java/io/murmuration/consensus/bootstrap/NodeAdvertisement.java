@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param stage whether it stays
  * @param arbiterMark stands for the record that it has read at an arbiter, 0 = none. It is folded
  *     to 16 bits
- * @param isUnsure whether it does not know yet that no other cluster has followed its own
+ * @param certainty whether it knows that no other cluster has followed its own
  * @param disputes whether its cluster has a leader, and a node of it has founded another one alone
  */
 public record NodeAdvertisement(
@@ -38,7 +38,7 @@ public record NodeAdvertisement(
         Kind kind,
         Stage stage,
         long arbiterMark,
-        boolean isUnsure,
+        Certainty certainty,
         boolean disputes) {
 
     /** The key in the endpoints of a member. */
@@ -104,8 +104,22 @@ public record NodeAdvertisement(
         }
     }
 
+    /** Whether a node knows that its cluster is the current one. The letter is on the wire. */
+    public enum Certainty {
+        SURE(""),
+        /** Its cluster has begun to serve while seeds were silent. */
+        PRESUMING("p"),
+        /** It waits. */
+        UNSURE("q");
+
+        private final String letter;
+
+        Certainty(String letter) {
+            this.letter = letter;
+        }
+    }
+
     private static final String FORMAT = "1";
-    private static final String UNSURE = "q";
     private static final String DISPUTES = "d";
 
     public NodeAdvertisement {
@@ -143,7 +157,7 @@ public record NodeAdvertisement(
                 Kind.LASTING,
                 Stage.STAYING,
                 0,
-                false,
+                Certainty.SURE,
                 false);
     }
 
@@ -161,7 +175,7 @@ public record NodeAdvertisement(
                 kind,
                 stage,
                 arbiterMark,
-                isUnsure,
+                certainty,
                 disputes);
     }
 
@@ -179,7 +193,7 @@ public record NodeAdvertisement(
                 other,
                 stage,
                 arbiterMark,
-                isUnsure,
+                certainty,
                 disputes);
     }
 
@@ -197,19 +211,19 @@ public record NodeAdvertisement(
                 kind,
                 other,
                 arbiterMark,
-                isUnsure,
+                certainty,
                 disputes);
     }
 
     /** Returns a copy with that mark of the arbiter's record. */
     public NodeAdvertisement withArbiterMark(long mark) {
         return new NodeAdvertisement(
-                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark, isUnsure,
+                endpoint, clusterId, replicaId, voter, expects, state, level, former, kind, stage, mark, certainty,
                 disputes);
     }
 
-    /** Returns a copy that is unsure of its cluster, or not. */
-    public NodeAdvertisement unsure(boolean is) {
+    /** Returns a copy with that certainty of its cluster. */
+    public NodeAdvertisement with(Certainty other) {
         return new NodeAdvertisement(
                 endpoint,
                 clusterId,
@@ -222,7 +236,7 @@ public record NodeAdvertisement(
                 kind,
                 stage,
                 arbiterMark,
-                is,
+                other,
                 disputes);
     }
 
@@ -240,7 +254,7 @@ public record NodeAdvertisement(
                 kind,
                 stage,
                 arbiterMark,
-                isUnsure,
+                certainty,
                 does);
     }
 
@@ -254,7 +268,7 @@ public record NodeAdvertisement(
      */
     public NodeAdvertisement withoutReplica() {
         return new NodeAdvertisement(
-                endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark, isUnsure, disputes);
+                endpoint, clusterId, 0, voter, expects, state, level, 0, kind, stage, arbiterMark, certainty, disputes);
     }
 
     /**
@@ -271,7 +285,7 @@ public record NodeAdvertisement(
                 Long.toHexString(clusterId),
                 Long.toHexString(replicaId),
                 endpoint);
-        String letters = kind.letter + stage.letter + (isUnsure ? UNSURE : "") + (disputes ? DISPUTES : "");
+        String letters = kind.letter + stage.letter + certainty.letter + (disputes ? DISPUTES : "");
         String tail = letters.isEmpty() ? "" : ";" + letters;
         String marked = ";" + letters + ";" + Long.toHexString(arbiterMark);
         tail = arbiterMark != 0 && fits(first + ";" + level + ";" + marked) ? marked : tail;
@@ -317,6 +331,10 @@ public record NodeAdvertisement(
         for (Stage each : Stage.values()) {
             stage = letters.contains(each.letter) ? each : stage;
         }
+        Certainty certainty = Certainty.SURE;
+        for (Certainty each : Certainty.values()) {
+            certainty = letters.contains(each.letter) ? each : certainty;
+        }
         for (State state : State.values()) {
             if (fields.get(1).equals(String.valueOf(state.letter))) {
                 return new NodeAdvertisement(
@@ -335,7 +353,7 @@ public record NodeAdvertisement(
                         fields.size() > 10 && fields.get(10).matches("[0-9a-f]{1,4}")
                                 ? Long.parseLong(fields.get(10), 16)
                                 : 0,
-                        letters.contains(UNSURE),
+                        certainty,
                         letters.contains(DISPUTES));
             }
         }

@@ -9,6 +9,7 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement.Certainty;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.Permit;
@@ -91,10 +92,16 @@ public final class NodeLife {
     /** Why another cluster may have followed that of the stay; empty if none has (T-8). */
     private String whyUnsure = "";
 
+    /** What the last look has found. */
+    private Certainty certainty = Certainty.SURE;
+
     private boolean isLookingUp;
 
     /** Whether a node of this cluster has founded a {@link SecondCluster}. */
     private boolean disputes;
+
+    /** The lone founder that was last seen in the cluster of the stay; empty if none was. */
+    private String founder = "";
 
     private boolean isSurveyDue;
 
@@ -191,10 +198,10 @@ public final class NodeLife {
         boolean serves =
                 stay != null && stay.cluster() != 0 && permit.whyEnded().isEmpty();
         List<String> founders = serves ? SecondCluster.foundersBeside(cluster(), discovered) : List.of();
+        founder = serves ? SecondCluster.founderOf(cluster(), discovered, founder) : "";
         // The autopilot may remove the founder's replica before the other cluster has heard.
-        boolean does = !founders.isEmpty()
-                && (disputes
-                        || SecondCluster.isDisputed(founders, settings.goal().named(), process.survey()));
+        boolean does =
+                !founders.isEmpty() && (disputes || SecondCluster.isDisputed(founders, founder, process.survey()));
         if (does != disputes) {
             disputes = does;
             advertise();
@@ -216,8 +223,9 @@ public final class NodeLife {
         }
         boolean isAwaited = replicas != null && replicas.isRestarted() && process.isFixedSeed();
         long newer = continuity.look(cluster, fleet, isAwaited, process.nowNanos());
-        String why = continuity.isSureOf(cluster) ? "" : continuity.why();
-        if (!why.equals(whyUnsure)) {
+        String why = continuity.why();
+        if (!why.equals(whyUnsure) || certainty != continuity.certaintyOf(cluster)) {
+            certainty = continuity.certaintyOf(cluster);
             whyUnsure = why;
             waiting(waiting);
             advertise();
@@ -225,14 +233,14 @@ public final class NodeLife {
                 replicas.permitted();
             }
         }
-        if (!why.isEmpty() && !isLookingUp) {
+        if (certainty != Certainty.SURE && !isLookingUp) {
             lookUpWhileUnsure();
         }
         return newer;
     }
 
     private void lookUpWhileUnsure() {
-        isLookingUp = !whyUnsure.isEmpty() && state() != State.STOPPED;
+        isLookingUp = certainty != Certainty.SURE && state() != State.STOPPED;
         if (isLookingUp) {
             process.after(LOOK_UP, this::lookUpWhileUnsure);
             process.lookUpSeeds(seeds -> {
@@ -340,7 +348,9 @@ public final class NodeLife {
     private void replicasStopped() {
         replicas = null;
         whyUnsure = "";
+        certainty = Certainty.SURE;
         disputes = false;
+        founder = "";
         changed();
         List<Runnable> due = List.copyOf(whenStopped);
         whenStopped.clear();
@@ -585,10 +595,9 @@ public final class NodeLife {
         NodeAdvertisement shown = isActive || given.state() != NodeAdvertisement.State.INITIALISED
                 ? given.after(isActive ? files.crashedHolder() : 0)
                 : given.withoutReplica();
+        boolean needsCertainty = lacksRecord() && given.state() == NodeAdvertisement.State.INITIALISED;
         shown = shown.at(stage == Stage.STAYING && isUnfit() ? Stage.UNFIT : stage)
-                .unsure(lacksRecord()
-                        && given.state() == NodeAdvertisement.State.INITIALISED
-                        && !continuity.isSureOf(given.clusterId()))
+                .with(needsCertainty ? continuity.certaintyOf(given.clusterId()) : Certainty.SURE)
                 .disputing(disputes && given.state() == NodeAdvertisement.State.INITIALISED)
                 .withArbiterMark(generations == null ? 0 : generations.mark());
         if (!shown.equals(advertised)) {

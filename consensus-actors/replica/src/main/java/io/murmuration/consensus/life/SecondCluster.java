@@ -2,6 +2,7 @@ package io.murmuration.consensus.life;
 
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.Survey;
 import java.util.ArrayList;
@@ -24,13 +25,26 @@ final class SecondCluster {
         return List.copyOf(founders.values());
     }
 
+    /** Returns the member that alone can have founded this cluster; {@code otherwise} if none. */
+    static String founderOf(long cluster, List<DiscoveredNode> members, String otherwise) {
+        return loneFounders(members).getOrDefault(cluster, otherwise);
+    }
+
     /**
-     * Returns whether the surveyed cluster works, and takes one of these founders for its own node.
-     * A leftover of a cluster that a person has given up has no leader.
+     * Returns whether the surveyed cluster works, and misses one of these founders. A leftover of a
+     * cluster that a person has given up has no leader. Settings prove nothing, since a trial on a
+     * copy shares them.
+     *
+     * @param ownFounder the lone founder that was last seen in the surveyed cluster; empty if none
      */
-    static boolean isDisputed(List<String> founders, List<String> initialMembers, Survey survey) {
-        List<String> own = new ArrayList<>(initialMembers);
-        survey.bestInformed().ifPresent(status -> Survey.votersOf(status).forEach(voter -> own.add(voter.node())));
+    static boolean isDisputed(List<String> founders, String ownFounder, Survey survey) {
+        List<ReplicaAddress> voters =
+                survey.bestInformed().map(Survey::votersOf).orElse(List.of());
+        List<String> own = new ArrayList<>(List.of(ownFounder));
+        voters.forEach(voter -> own.add(voter.node()));
+        voters.stream()
+                .filter(voter -> survey.hasAnswered(voter.replica()))
+                .forEach(present -> own.removeIf(present.node()::equals));
         return survey.hasLeader() && founders.stream().anyMatch(own::contains);
     }
 

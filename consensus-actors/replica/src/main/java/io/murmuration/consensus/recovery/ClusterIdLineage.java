@@ -3,9 +3,9 @@ package io.murmuration.consensus.recovery;
 import java.util.Collection;
 
 /**
- * Relates the id of a cluster that was recovered to the id of the former one. The high 32 bits
- * stay, the next 8 count the recoveries, and the low 24 are random. So everyone who sees both ids
- * knows which cluster continues the other, and nothing else is stored or published.
+ * Relates the id of a cluster that was recovered at running nodes to the id of the former one. The
+ * high 32 bits stay, the next 8 count the recoveries, and the low 24 are random. So everyone who
+ * sees both ids knows which cluster continues the other, and nothing else is stored or published.
  */
 public final class ClusterIdLineage {
 

@@ -121,9 +121,9 @@ final class Platform implements AutoCloseable {
     private Instance run(int number, MemoryDirectory disk, String more) {
         Lane lane = Lane.open(loop, links, number);
         BY_LANE.put(lane.number, this);
-        Config config = ConfigFactory.parseString(
-                        "murmuration.membership { seeds = [], discovery.method = \"" + Seeds.class.getName() + "\" }")
-                .withFallback(ConfigFactory.parseString(more))
+        Config config = ConfigFactory.parseString(more)
+                .withFallback(ConfigFactory.parseString(
+                        "murmuration.membership { seeds = [], discovery.method = \"" + Seeds.class.getName() + "\" }"))
                 .withFallback(new ClusterSettings(3, 1, settings + more).of(number, lane.number));
         Instance instance = new Instance(
                 number, disk, NodeInstance.start(new NodeInstance.Start(lane, disk, config, random.split())));

@@ -13,6 +13,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +25,7 @@ class TwoClustersTest {
 
     private static final Duration A_WHILE = Duration.ofSeconds(20);
     private static final String ONE_FOUNDER = "expect = 1, initial-members = [node-1], autopilot.voters = 3";
+    private static final String TRANSIENT = "transient = on, expect = 1";
 
     private static long put(Platform platform, Instance at) {
         return platform.await(at.coordination.kv().put("key", "value"));
@@ -109,24 +112,159 @@ class TwoClustersTest {
     }
 
     @Test
-    void theFormerMajorityStopsWhenItSeesARecoveredDirectory() {
-        try (Platform platform = new Platform("expect = 3")) {
+    void aSecondClusterAlsoStopsIfTheFirstHasReplacedItsFounder() {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
             List<Instance> all = grown(platform);
-            platform.crash(all);
-            MemoryDirectory disk = all.get(0).disk.afterCrash();
-            try (NodeDirectory directory = disk.open()) {
+            platform.start(1);
+            platform.crash(all.subList(0, 1));
+            platform.pass(A_WHILE);
+            long replica = platform.status().replicas().stream()
+                    .filter(each -> each.address().node().equals("node-1"))
+                    .mapToLong(each -> each.address().replica())
+                    .sum();
+            platform.await(all.get(1).coordination.admin().remove(replica));
+            assertThat(platform.voters()).doesNotContain("node-1");
+
+            Instance again = emptied(platform, all, A_WHILE);
+
+            assertThat(again.waiting).contains("serves no more");
+        }
+    }
+
+    private static MemoryDirectory restored(Platform platform, Instance from, String name) throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        platform.await(from.coordination.backup()).writeTo(file);
+        MemoryDirectory disk = new MemoryDirectory(name);
+        try (NodeDirectory directory = disk.open()) {
+            Backup.restore(new ByteArrayInputStream(file.toByteArray()), directory);
+        }
+        return disk;
+    }
+
+    @Test
+    void aTrialRestoreWithTheSameSettingsDoesNotStopTheOriginal() throws IOException {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
+            Instance original = platform.start(1).get(0);
+            put(platform, original);
+
+            Instance trial = platform.launch(restored(platform, original, "node-2"));
+            platform.pass(A_WHILE);
+
+            put(platform, original);
+            assertThat(hasKey(platform, trial)).isTrue();
+        }
+    }
+
+    @Test
+    void aTrialOnARecoveredCopyDoesNotStopTheOriginal() {
+        try (Platform platform = new Platform(ONE_FOUNDER)) {
+            Instance original = platform.start(1).get(0);
+            put(platform, original);
+            MemoryDirectory copy = original.disk.afterCrash();
+            copy.adopt("node-2");
+            try (NodeDirectory directory = copy.open()) {
                 ClusterRecovery.recover(directory);
             }
 
-            Instance recovered = platform.restart(all.get(0), disk);
-            Instance former = platform.restart(all.get(1));
-            platform.restart(all.get(2));
+            Instance trial = platform.launch(copy);
             platform.pass(A_WHILE);
 
-            assertThatThrownBy(() -> put(platform, former)).hasMessageContaining("was recovered as");
-            put(platform, recovered);
-            platform.await(former.coordination.recovery().recover());
-            assertThat(hasKey(platform, former)).isTrue();
+            put(platform, original);
+            assertThat(hasKey(platform, trial)).isTrue();
+        }
+    }
+
+    /** Returns the settings of a fixed list of seeds. */
+    private static String seeds(int... numbers) {
+        return IntStream.of(numbers)
+                .mapToObj(number -> "\"" + Links.address(number) + "\"")
+                .collect(Collectors.joining(
+                        ", ", "murmuration.membership { discovery.method = config, seeds = [", "] }"));
+    }
+
+    /** Returns two crashed instances. The second has founded its cluster later, and has no key. */
+    private static List<Instance> olderAndNewer(Platform platform) {
+        Instance older = platform.start(1, seeds(1)).get(0);
+        put(platform, older);
+        platform.crash(List.of(older));
+        Instance newer = platform.start(1, seeds(2)).get(0);
+        platform.crash(List.of(newer));
+        return List.of(older, newer);
+    }
+
+    /** Restarts an instance that lists the first two, and lets it serve without the other. */
+    private static Instance presuming(Platform platform, Instance crashed) {
+        Instance again = platform.restart(crashed, seeds(1, 2));
+        platform.pass(A_WHILE);
+        assertThat(again.waiting).isEmpty();
+        return again;
+    }
+
+    @Test
+    void anOlderInstanceThatServedBehindAPartitionJoinsTheCurrentCluster() {
+        try (Platform platform = new Platform(TRANSIENT)) {
+            List<Instance> both = olderAndNewer(platform);
+            Instance current = platform.restart(both.get(1), seeds(2));
+            platform.cutOff(List.of(current), true);
+            Instance older = presuming(platform, both.get(0));
+
+            platform.cutOff(List.of(current), false);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(hasKey(platform, older)).isFalse();
+            platform.crash(List.of(current));
+            assertThat(hasKey(platform, presuming(platform, current))).isFalse();
+        }
+    }
+
+    @Test
+    void anOlderInstanceThatReturnsDoesNotStopOneThatServesWithSilentSeeds() {
+        try (Platform platform = new Platform(TRANSIENT)) {
+            List<Instance> both = olderAndNewer(platform);
+            Instance current = presuming(platform, both.get(1));
+
+            Instance older = platform.restart(both.get(0), seeds(1, 2));
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(hasKey(platform, current)).isFalse();
+            assertThat(older.waiting).contains("Stop the instances of the older cluster");
+        }
+    }
+
+    @Test
+    void twoThatServedWithSilentSeedsKeepTheirFilesAndWaitUntilOneIsStopped() {
+        try (Platform platform = new Platform(TRANSIENT)) {
+            List<Instance> both = olderAndNewer(platform);
+            Instance current = presuming(platform, both.get(1));
+            platform.cutOff(List.of(current), true);
+            Instance older = presuming(platform, both.get(0));
+
+            platform.cutOff(List.of(current), false);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            for (Instance each : List.of(older, current)) {
+                assertThatThrownBy(() -> put(platform, each)).hasMessageContaining("Stop the instances");
+            }
+            platform.crash(List.of(older));
+            platform.await("it serves again", () -> current.waiting.isEmpty());
+            assertThat(hasKey(platform, current)).isFalse();
+        }
+    }
+
+    @Test
+    void aClusterWithSilentSeedsTakesNewcomersAndOutlastsATrialRestore() throws IOException {
+        try (Platform platform = new Platform(TRANSIENT)) {
+            Instance original = presuming(platform, olderAndNewer(platform).get(1));
+            Instance newcomer = platform.start(1, seeds(1, 2)).get(0);
+            MemoryDirectory disk = restored(platform, original, "node-4");
+            put(platform, newcomer);
+
+            platform.listed.add(Links.address(4));
+            Instance trial = platform.launch(disk);
+            platform.pass(A_WHILE);
+
+            assertThat(hasKey(platform, trial)).isFalse();
+            assertThat(hasKey(platform, original)).isTrue();
         }
     }
 
@@ -147,13 +285,8 @@ class TwoClustersTest {
             put(platform, member);
             put(platform, outside);
             platform.pass(A_WHILE);
-            ByteArrayOutputStream file = new ByteArrayOutputStream();
-            platform.await(server.coordination.backup()).writeTo(file);
+            MemoryDirectory disk = restored(platform, server, server.name());
             platform.crash(List.of(server));
-            MemoryDirectory disk = new MemoryDirectory(server.name());
-            try (NodeDirectory directory = disk.open()) {
-                Backup.restore(new ByteArrayInputStream(file.toByteArray()), directory);
-            }
 
             platform.restart(server, disk);
             platform.pass(A_WHILE);
