@@ -149,6 +149,34 @@ final class Database {
         return e instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
     }
 
+    /**
+     * Returns false only if a message of PostgreSQL is known to have another origin than the wait
+     * for a standby. The routine is not translated. The text counts too, as a server may relay it.
+     */
+    static boolean mayBeOfCancelledWait(SQLWarning warning) {
+        if (stateOf(warning).startsWith(NOTICE)) {
+            return false;
+        }
+        String routine = routineOf(warning);
+        return routine.isEmpty()
+                || routine.contains("SyncRep")
+                || String.valueOf(warning.getMessage()).contains("synchronous replication");
+    }
+
+    /** Returns the function of the server that has warned; empty if the driver does not tell. */
+    private static String routineOf(SQLWarning warning) {
+        try {
+            // The application brings the driver.
+            Object message =
+                    warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
+            return message != null && message.getClass().getMethod("getRoutine").invoke(message) instanceof String name
+                    ? name
+                    : "";
+        } catch (ReflectiveOperationException | RuntimeException hidden) {
+            return "";
+        }
+    }
+
     /** One connection, which is replaced after a failure. One thread uses it at a time. */
     final class Session implements AutoCloseable {
 
@@ -246,7 +274,7 @@ final class Database {
                         ? statement.getResultSet().next()
                         : statement.getUpdateCount() > 0;
                 SQLWarning warning = dialect == Dialect.POSTGRESQL ? statement.getWarnings() : null;
-                while (warning != null && stateOf(warning).startsWith(NOTICE)) {
+                while (warning != null && !mayBeOfCancelledWait(warning)) {
                     warning = warning.getNextWarning();
                 }
                 if (warning != null) {

@@ -1,15 +1,36 @@
 package io.murmuration.arbiter.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
 
 @Tag("slow")
 class DatabaseTest {
+
+    private static SQLWarning warning(String text, String routine) {
+        return new PSQLWarning(new ServerErrorMessage("SWARNING\0C01000\0M" + text + "\0" + routine + "\0"));
+    }
+
+    @Test
+    void onlyAWarningOfAKnownOtherOriginPasses() {
+        assertThat(Database.mayBeOfCancelledWait(warning("must be vacuumed", "RGetNewTransactionId")))
+                .isFalse();
+        assertThat(List.of(
+                        warning("storniere Warten", "RSyncRepWaitForLSN"),
+                        warning("canceling wait for synchronous replication", "Rrelay"),
+                        warning("must be vacuumed", "Hno routine"),
+                        new SQLWarning("must be vacuumed", "01000")))
+                .allMatch(Database::mayBeOfCancelledWait);
+    }
 
     @Test
     void aLoginThatNeverReturnsIsLeftBehindAndTheNextOneIsTried() {

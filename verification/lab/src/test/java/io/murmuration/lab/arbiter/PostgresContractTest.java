@@ -100,6 +100,23 @@ class PostgresContractTest extends SqlContract {
                 .isBetween(3L, 7L);
     }
 
+    @Test
+    void aWarningOfAnotherOriginFailsNoWrite() throws Exception {
+        String version = arbiter.swap("r", null, bytes("a")).orElseThrow();
+        warnAtEachWrite();
+
+        assertThat(arbiter.swap("r", version, bytes("b"))).isPresent();
+        assertThat(arbiter.swap("s", null, bytes("b"))).isPresent();
+    }
+
+    private void warnAtEachWrite() throws SQLException {
+        execute(List.of(
+                "CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN"
+                        + " RAISE WARNING ''must be vacuumed''; RETURN NEW; END'",
+                "CREATE TRIGGER age BEFORE INSERT OR UPDATE ON murmuration_records"
+                        + " FOR EACH ROW EXECUTE FUNCTION warn()"));
+    }
+
     private void demandStandby(String names) throws SQLException {
         execute(List.of("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'", "SELECT pg_reload_conf()"));
     }
@@ -119,6 +136,7 @@ class PostgresContractTest extends SqlContract {
         String careless = "&options=-c%20client_min_messages=error%20-c%20synchronous_commit=off";
         Arbiter own = closedLater(Arbiters.open(url() + careless, system));
         String version = own.swap("r", null, bytes("a")).orElseThrow();
+        warnAtEachWrite();
         demandStandby("absent");
         try {
             // Commits wait from the moment at which the checkpointer has read the setting.
