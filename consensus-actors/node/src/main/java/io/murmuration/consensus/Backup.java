@@ -42,8 +42,9 @@ public final class Backup {
      * @param node that provided the state
      * @param taken by that node's wall clock
      * @param current whether it includes everything that was acknowledged before it was requested;
-     *     false if no majority answered
-     * @param missing groups whose state the node could not provide
+     *     false if no majority answered, or if it has an earlier state of a missing group
+     * @param missing groups whose present state the node could not provide. The backup has an
+     *     earlier state of those that the node has a log of, and does not run
      */
     public record Head(long clusterId, String node, Instant taken, boolean current, List<String> missing) {
 

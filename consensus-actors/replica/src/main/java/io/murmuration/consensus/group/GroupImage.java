@@ -45,6 +45,28 @@ public final class GroupImage {
         return parts;
     }
 
+    /**
+     * Returns how many entries follow the snapshot, without keeping the content in memory.
+     *
+     * @throws IllegalArgumentException if the content is damaged or of a newer release
+     */
+    public static long countEntries(Chunks content) {
+        GroupSnapshot.Reader reader = new GroupSnapshot.Reader(content);
+        long parts = 0;
+        // The entries are the fourth section after the header.
+        for (int section = 1; section <= 4; section++) {
+            if (!reader.hasMore()) {
+                return 0;
+            }
+            Chunks each = reader.section();
+            parts = 0;
+            while (each.next() != null) {
+                parts++;
+            }
+        }
+        return parts;
+    }
+
     /** Appends the next entry of the log. A change of the voters becomes an empty entry. */
     public void add(Entry entry) {
         byte[] payload = entry.type() == EntryType.CONFIGURATION ? new byte[0] : entry.payload();

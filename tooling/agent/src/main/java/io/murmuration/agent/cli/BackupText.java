@@ -24,14 +24,26 @@ final class BackupText {
             lines.add("group " + group.name() + " up to entry " + group.index() + " of term " + group.term() + ", "
                     + (group.name().equals("store") ? "revision " : "version ") + group.version());
         }
-        summary.head()
-                .missing()
-                .forEach(group -> lines.add("group " + group + " is missing: the node had no state of it"));
+        lines.addAll(missing(summary));
         if (!summary.head().current()) {
-            lines.add("no majority answered: the latest writes may be missing");
+            boolean isExplained = summary.head().missing().stream().anyMatch(group -> has(summary, group));
+            lines.add((isExplained ? "" : "no majority answered: ") + "the latest writes may be missing");
         }
         lines.add(String.format(Locale.ROOT, "whole: %,d bytes, SHA-256 %s", summary.bytes(), summary.sha256()));
         return lines;
+    }
+
+    private static List<String> missing(Summary summary) {
+        return summary.head().missing().stream()
+                .map(group -> "group " + group
+                        + (has(summary, group)
+                                ? " may be outdated: the node did not run it"
+                                : " is missing: the node had no state of it"))
+                .toList();
+    }
+
+    private static boolean has(Summary summary, String group) {
+        return summary.groups().stream().anyMatch(each -> each.name().equals(group));
     }
 
     static JsonNode json(Summary summary) {
@@ -57,13 +69,15 @@ final class BackupText {
     }
 
     static List<String> of(Restored restored) {
-        return List.of(
+        List<String> lines = new ArrayList<>(missing(restored.from()));
+        lines.addAll(List.of(
                 "cluster " + Long.toHexString(restored.from().head().clusterId()) + " as of "
                         + restored.from().head().taken() + " continues here as cluster "
                         + Long.toHexString(restored.clusterId()),
                 "revisions continue from " + restored.revision()
                         + "; versions and the numbers of sequential keys also skip ahead",
                 RaftText.SESSIONS_ENDED,
-                "next: start a node with this directory, then others with empty ones");
+                "next: start a node with this directory, then others with empty ones"));
+        return lines;
     }
 }

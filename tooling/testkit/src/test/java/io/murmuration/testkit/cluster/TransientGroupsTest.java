@@ -99,6 +99,26 @@ class TransientGroupsTest {
     }
 
     @Test
+    void aBackupNamesAGroupThatHasGoneOnWithoutItsNode() {
+        try (Platform platform = platform()) {
+            Instance first = startAndWrite(platform);
+            List<Instance> others = platform.start(2);
+            others.forEach(each -> each.coordination.run(Memo.REPLICATED));
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            platform.pass(A_WHILE.multipliedBy(4));
+            platform.crash(List.of(first));
+            Instance returned = platform.restart(first);
+            platform.await(returned.joined);
+            write(platform, others.get(0), "later");
+
+            Backup backup = platform.await(returned.coordination.backup());
+
+            assertThat(backup.positions()).extracting(Backup.Group::name).contains("memo");
+            assertThat(backup.head().missing()).containsExactly("memo");
+        }
+    }
+
+    @Test
     void anInstanceThatStopsWhileItCreatesAGroupLeavesOneThatWorks() {
         try (Platform platform = platform()) {
             platform.start(1).get(0).coordination.run(Memo.REPLICATED);

@@ -97,7 +97,8 @@ public final class BackupFolder implements BackupPlace {
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             new RealDisk(folder).syncDirectory();
             List<Path> all = files(END);
-            for (Path old : all.subList(0, Math.max(0, all.size() - kept))) {
+            List<Path> beyond = all.subList(0, Math.max(0, all.size() - kept));
+            for (Path old : Rotation.surplus(beyond, backup, each -> () -> Files.newInputStream(each))) {
                 Files.delete(old);
             }
             return file.toString();

@@ -1,32 +1,55 @@
 package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogRefusedException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The newest backup that a recovery can read. It may have more than any replica that is left.
  *
  * @param place where it is, for people
  * @param summary of the checked file
+ * @param entries how many follow the snapshot of each group of an application
  */
-public record LatestBackup(String place, Source source, Backup.Summary summary) {
+public record LatestBackup(String place, Source source, Backup.Summary summary, Map<String, Long> entries) {
 
     /** Reads and checks a backup. Returns nothing if another cluster has written it. */
     static Optional<LatestBackup> of(long cluster, String place, Source source) throws IOException {
         try (InputStream in = source.open()) {
-            return Optional.of(new LatestBackup(place, source, Backup.verify(in)))
-                    .filter(found -> found.summary.head().clusterId() == cluster);
+            Backup.Summary summary = Backup.verify(in);
+            if (summary.head().clusterId() != cluster) {
+                return Optional.empty();
+            }
+            Map<String, Long> entries = summary.groups().size() > 1 ? countEntries(source) : Map.of();
+            return Optional.of(new LatestBackup(place, source, summary, entries));
         } catch (IOException e) {
             throw new IOException(
                     "the backup " + place + " may have later writes, and cannot be read (" + FileErrors.text(e)
                             + "): move it away to recover without it",
                     e);
         }
+    }
+
+    private static Map<String, Long> countEntries(Source source) throws IOException {
+        Map<String, Long> entries = new TreeMap<>();
+        try (InputStream in = source.open()) {
+            new BackupReader(in).read((group, content) -> {
+                if (!group.name().equals(Coordination.STORE)) {
+                    entries.put(group.name(), GroupImage.countEntries(content));
+                }
+            });
+        } catch (IllegalArgumentException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
+        }
+        return entries;
     }
 
     /** Returns how far its store is. */
@@ -36,9 +59,10 @@ public record LatestBackup(String place, Source source, Backup.Summary summary) 
 
     /** Returns whether it has more of a group than a log with this last entry. */
     public boolean isAhead(String group, long term, long index) {
+        long after = entries.getOrDefault(group, 0L);
         return summary.groups().stream()
                 .filter(each -> each.name().equals(group))
-                .anyMatch(each -> each.term() != term ? each.term() > term : each.index() > index);
+                .anyMatch(each -> each.term() != term ? each.term() > term : each.index() + after > index);
     }
 
     /**

@@ -263,11 +263,12 @@ public final class TransientBackups {
             throw e;
         }
         Backup.Group store = backup.store();
+        List<String> beyond = older.subList(0, Math.max(0, older.size() + 1 - kept)).stream()
+                .map(Entry::name)
+                .toList();
         return new Written(
                 new Saved(name, backup.head().clusterId(), store.term(), store.index()),
-                older.subList(0, Math.max(0, older.size() + 1 - kept)).stream()
-                        .map(Entry::name)
-                        .toList());
+                Rotation.surplus(beyond, backup, each -> () -> stream(each)));
     }
 
     /**

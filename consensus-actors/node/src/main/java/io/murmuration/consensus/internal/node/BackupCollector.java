@@ -130,21 +130,26 @@ public final class BackupCollector {
     private static Backup backup(ReplicaHostCommand.Freeze freeze, Place place, Known known, List<State> states) {
         List<FrozenGroup> groups = new ArrayList<>(List.of(known.store()));
         Set<String> missing = new TreeSet<>(known.founded());
-        boolean current = freeze.current();
+        Set<String> outdated = new TreeSet<>();
         for (State each : states) {
             FrozenGroup frozen = each.frozen();
             if (frozen != null) {
                 groups.add(frozen);
                 missing.remove(each.group());
-                current &= each.isCurrent();
+                if (!each.isCurrent()) {
+                    outdated.add(each.group());
+                }
             }
         }
         if (freeze.last() && !missing.isEmpty()) {
             LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
         }
+        boolean current = freeze.current() && outdated.isEmpty();
         if (freeze.last() && !current) {
             LOG.warn("the final backup may lack the last writes of a group that this node has not run");
         }
+        // Their state stays in the backup, as it may be all that is left of them.
+        missing.addAll(outdated);
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         return new Backup(new Backup.Head(place.clusterId(), place.node(), now, current, List.copyOf(missing)), groups);
     }

@@ -1,0 +1,101 @@
+package io.murmuration.consensus.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.internal.arbiter.FolderArbiter;
+import io.murmuration.consensus.raft.Entry;
+import io.murmuration.consensus.raft.EntryType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups with the groups of applications. */
+class GroupBackupsTest {
+
+    private static final long CLUSTER = 0xc1;
+
+    @TempDir
+    private Path folder;
+
+    private interface Place {
+        void save(Backup backup) throws IOException;
+    }
+
+    /** The group has a snapshot at index 1, and so many entries after it. */
+    private static Backup backup(int revision, int entries, String... missing) {
+        GroupImage image = new GroupImage(GroupReplica.initialSnapshot(List.of(new ReplicaAddress(1, "a", "a:1"))));
+        for (int i = 0; i < entries; i++) {
+            image.add(new Entry(2, 2 + i, EntryType.NORMAL, new byte[i]));
+        }
+        return new Backup(
+                new Backup.Head(CLUSTER, "a", Instant.ofEpochSecond(revision), true, List.of(missing)),
+                List.of(
+                        new FrozenGroup("store", revision, 2, revision, GroupImage.chunks(List.of())),
+                        new FrozenGroup("counter", 1, 2, 0, image.content())));
+    }
+
+    private List<Long> kept() throws IOException {
+        List<Long> revisions = new ArrayList<>();
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".backup"))
+                    .sorted()
+                    .toList()) {
+                revisions.add(LatestBackup.of(CLUSTER, "", () -> Files.newInputStream(file))
+                        .orElseThrow()
+                        .store()
+                        .version());
+            }
+        }
+        return revisions;
+    }
+
+    private void keepsTheLastBackupOfEachGroup(Place place) throws IOException {
+        place.save(backup(1, 0));
+        place.save(backup(2, 0));
+        place.save(backup(3, 0, "memo"));
+        for (int revision = 4; revision <= 8; revision++) {
+            place.save(backup(revision, 0, "counter", "memo"));
+        }
+        assertThat(kept()).containsExactly(2L, 3L, 7L, 8L);
+
+        place.save(backup(9, 0));
+        assertThat(kept()).containsExactly(8L, 9L);
+    }
+
+    @Test
+    void aFolderKeepsTheLastBackupOfEachGroup() throws IOException {
+        keepsTheLastBackupOfEachGroup(new BackupFolder(folder, CLUSTER, 2)::save);
+    }
+
+    @Test
+    void anArbiterKeepsTheLastBackupOfEachGroup() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 2);
+
+        keepsTheLastBackupOfEachGroup(backup -> backups.deleteSurplus(backups.save(backup, bytes -> {})));
+    }
+
+    @Test
+    void theEntriesAfterItsSnapshotPutABackupAheadOfAShorterLog() throws IOException {
+        BackupFolder backups = new BackupFolder(folder, CLUSTER, 2);
+        for (int entries : new int[] {0, 5}) {
+            backups.save(backup(1, entries));
+
+            LatestBackup latest = backups.latest().orElseThrow();
+
+            assertThat(latest.isAhead("counter", 2, entries)).isTrue();
+            assertThat(latest.isAhead("counter", 2, entries + 1)).isFalse();
+            assertThat(latest.isAhead("counter", 3, 1)).isFalse();
+        }
+    }
+}
