@@ -6,11 +6,12 @@ import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.log.LogRefusedException.Reason;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -52,6 +53,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String COMPLETE = "complete";
 
     private static final Pattern GROUP = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
+    private static final Pattern NUMBERED = Pattern.compile(ASIDE + "[1-9][0-9]*");
 
     private final NodeStorage place;
     private Standing standing;
@@ -438,30 +440,26 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Empties the folders with the former clusters of a transient node, apart from the last two.
+     * Deletes the folders with the former clusters of a transient node, apart from the last two.
      * Such a node changes its cluster without a person, who would delete them.
      */
     @InternalApi
     public void deleteOldAside() throws IOException {
-        List<String> whole = new ArrayList<>();
-        for (int number = 1; place.has(ASIDE + number); number++) {
-            if (place.has(ASIDE + number + "/" + NODE)) {
-                whole.add(ASIDE + number);
-            }
-        }
+        List<String> whole =
+                asides().stream().filter(each -> place.has(each + "/" + NODE)).toList();
         for (String each : whole.subList(0, Math.max(0, whole.size() - 2))) {
-            place.clear(each);
+            place.delete(each);
         }
     }
 
     /** Returns whether a log of this group was set aside while the node kept its identity. */
     public boolean hasSetAside(String group) {
-        boolean found = false;
-        for (int number = 1; !found && place.has(ASIDE + number); number++) {
-            String aside = ASIDE + number + "/";
-            found = place.has(aside + GROUPS + "/" + group) && !place.has(aside + NODE);
+        try {
+            return asides().stream()
+                    .anyMatch(each -> place.has(each + "/" + GROUPS + "/" + group) && !place.has(each + "/" + NODE));
+        } catch (IOException e) {
+            throw new LogException(place() + ": listing the folders failed: " + FileErrors.text(e), e);
         }
-        return found;
     }
 
     /**
@@ -537,9 +535,9 @@ public final class NodeDirectory implements AutoCloseable {
 
     /** Finishes a {@link #replace} that a crash has interrupted. */
     private void finishReplacement() throws IOException {
-        for (int number = 1; place.has(ASIDE + number); number++) {
-            if (isComplete(ASIDE + number)) {
-                moveIn(ASIDE + number);
+        for (String each : asides()) {
+            if (isComplete(each)) {
+                moveIn(each);
             }
         }
     }
@@ -639,12 +637,21 @@ public final class NodeDirectory implements AutoCloseable {
         return into;
     }
 
-    private String nextAside() {
-        int number = 1;
-        while (place.has(ASIDE + number)) {
-            number++;
-        }
-        return ASIDE + number;
+    /** Returns the folders of files that were set aside, oldest first. Numbers may be missing. */
+    private List<String> asides() throws IOException {
+        return place.names().stream()
+                .filter(NUMBERED.asMatchPredicate())
+                .sorted(Comparator.comparing(NodeDirectory::numberOf))
+                .toList();
+    }
+
+    private static BigInteger numberOf(String aside) {
+        return new BigInteger(aside.substring(ASIDE.length()));
+    }
+
+    private String nextAside() throws IOException {
+        List<String> all = asides();
+        return ASIDE + (all.isEmpty() ? BigInteger.ZERO : numberOf(all.get(all.size() - 1))).add(BigInteger.ONE);
     }
 
     private void load() throws IOException {

@@ -22,6 +22,9 @@ interface NodeStorage {
 
     boolean has(String folder);
 
+    /** Returns the names of the folders in the top folder, and possibly of its files. */
+    List<String> names() throws IOException;
+
     /** Returns the names of what is in the folder, sorted. */
     List<String> namesIn(String folder) throws IOException;
 
@@ -37,8 +40,8 @@ interface NodeStorage {
     /** Removes a folder if it is empty, and then its parents that are. */
     void removeEmpty(String folder) throws IOException;
 
-    /** Deletes all that is in a folder. The folder stays. */
-    void clear(String folder) throws IOException;
+    /** Deletes a folder, and all that is in it. */
+    void delete(String folder) throws IOException;
 
     /** A directory of the file system. */
     final class Real implements NodeStorage {
@@ -63,6 +66,11 @@ interface NodeStorage {
         @Override
         public boolean has(String folder) {
             return Files.exists(directory.resolve(folder));
+        }
+
+        @Override
+        public List<String> names() throws IOException {
+            return top.list();
         }
 
         @Override
@@ -91,9 +99,9 @@ interface NodeStorage {
         }
 
         @Override
-        public void clear(String folder) throws IOException {
+        public void delete(String folder) throws IOException {
             try (Stream<Path> all = Files.walk(directory.resolve(folder))) {
-                for (Path each : all.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+                for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(each);
                 }
             }
@@ -160,6 +168,14 @@ interface NodeStorage {
         }
 
         @Override
+        public synchronized List<String> names() {
+            return folders.keySet().stream()
+                    .map(key -> key.split("/", 2)[0])
+                    .distinct()
+                    .toList();
+        }
+
+        @Override
         public List<String> namesIn(String folder) {
             return folders.keySet().stream()
                     .filter(key -> key.startsWith(folder + "/"))
@@ -193,9 +209,8 @@ interface NodeStorage {
         }
 
         @Override
-        public void clear(String folder) {
+        public void delete(String folder) {
             folders.keySet().removeIf(key -> isIn(key, folder));
-            folder(folder);
         }
 
         private static boolean isIn(String key, String folder) {

@@ -227,9 +227,38 @@ class NodeDirectoryTest {
             assertThat(directory.hasSetAside("store")).isFalse();
         }
         assertThat(List.of("aside-1", "aside-2"))
-                .allSatisfy(each -> assertThat(data().resolve(each)).isEmptyDirectory());
+                .allSatisfy(each -> assertThat(data().resolve(each)).doesNotExist());
         assertThat(data().resolve("aside-3/groups/store")).exists();
         assertThat(data().resolve("aside-4/groups/store")).exists();
+    }
+
+    @Test
+    void theNewestFilesStayAfterAPersonHasRemovedOlderFolders() throws IOException {
+        for (String each : List.of("aside-9", "aside-10", "aside-mine")) {
+            Files.createDirectories(data().resolve(each + "/node"));
+        }
+        try (NodeDirectory directory = open()) {
+            directory.found(1, 0xa);
+            directory.logDisk("store");
+            directory.setAside("The cluster was replaced");
+            directory.deleteOldAside();
+        }
+        assertThat(data().resolve("aside-11/groups/store")).exists();
+        assertThat(data().resolve("aside-10/node")).exists();
+        assertThat(data().resolve("aside-mine/node")).exists();
+        assertThat(data().resolve("aside-9")).doesNotExist();
+    }
+
+    @Test
+    void aGapInTheNumbersHidesNoGroupAndNoReplacement() throws IOException {
+        Files.createDirectories(data().resolve("aside-2/groups/counter"));
+        Files.createDirectories(data().resolve("aside-4/next/node"));
+        Files.createFile(data().resolve("aside-4/next/node/complete"));
+
+        try (NodeDirectory directory = open()) {
+            assertThat(directory.hasSetAside("counter")).isTrue();
+        }
+        assertThat(data().resolve("node/complete")).exists();
     }
 
     @Test
@@ -470,6 +499,11 @@ class NodeDirectoryTest {
         }
 
         @Override
+        public List<String> names() {
+            return List.of();
+        }
+
+        @Override
         public List<String> namesIn(String name) {
             return List.of();
         }
@@ -490,7 +524,7 @@ class NodeDirectoryTest {
         }
 
         @Override
-        public void clear(String name) {
+        public void delete(String name) {
             throw new IllegalStateException(name);
         }
     }
