@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * pid in the file. The next process is refused while that one has this very file open, which Linux
  * shows in {@code /proc}. If it cannot see that process, as from another container, it first gives
  * it the time to take the lock again. A holder that was paused for longer finds the note of its
- * successor, and {@link #requireHeld} fails from then on.
+ * successor, and {@link #requireHeld} fails from then on. It also fails once the file is deleted or
+ * replaced, since the next process would lock another file.
  *
  * <p>The JDK takes no lock that it believes to have. So the holder goes back and forth between two
  * bytes, and releases one only when it has the other. The next process needs both.
@@ -66,6 +67,9 @@ final class LockFile implements AutoCloseable {
 
     /** What the file contained after the last write of this process. */
     private String written = "";
+
+    /** What identifies the locked file; null if the file system does not tell. */
+    private @Nullable Object fileKey;
 
     private @Nullable FileLock held;
     private boolean isClosed;
@@ -126,6 +130,7 @@ final class LockFile implements AutoCloseable {
         } else if (former == Former.RUNNING) {
             return false;
         }
+        fileKey = keyAtPath();
         left = firstLine(found);
         write(left + pidLine());
         Daemons.start("murmuration-directory-lock", this::keep);
@@ -170,6 +175,18 @@ final class LockFile implements AutoCloseable {
         }
     }
 
+    private @Nullable Object keyAtPath() throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    }
+
+    private boolean isAtPath() throws IOException {
+        try {
+            return Objects.equals(fileKey, keyAtPath());
+        } catch (NoSuchFileException deleted) {
+            return false;
+        }
+    }
+
     private void renew() throws IOException {
         FileLock former = Objects.requireNonNull(held);
         FileLock other = file.getChannel().tryLock(1 - former.position(), 1, false);
@@ -178,13 +195,14 @@ final class LockFile implements AutoCloseable {
             former.release();
         }
         String found = read();
-        isLost = !found.equals(written) && PID.matcher(found).find();
+        isLost = (!found.equals(written) && PID.matcher(found).find()) || !isAtPath();
     }
 
-    /** Throws if another process has taken the directory. */
+    /** Throws if another process has taken the directory, or is free to. */
     void requireHeld() throws IOException {
         if (isLost) {
-            throw new IOException("another process has taken " + path + ": only one node may use a directory");
+            throw new IOException("another process has taken " + path
+                    + ", or the file was deleted: make sure that no other node uses the directory, and start again");
         }
     }
 
@@ -240,7 +258,6 @@ final class LockFile implements AutoCloseable {
         if (!Files.isReadable(BOOT_ID)) {
             return 0;
         }
-        Object fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         String place = " " + fileKey + " " + Files.readAllLines(BOOT_ID).get(0);
         String note = firstLine(read());
         left = "";

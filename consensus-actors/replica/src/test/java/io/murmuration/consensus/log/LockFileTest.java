@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 @Tag("process")
@@ -105,6 +108,31 @@ class LockFileTest {
             assertThatThrownBy(() -> disk.delete("log")).hasMessageContaining("another process has taken");
         }
         assertThat(folder.resolve(LOCK)).hasContent(note);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("real-time")
+    @Timeout(10)
+    void aHolderWhoseFileIsDeletedOrReplacedWritesNoMore(boolean isReplaced) throws IOException {
+        try (RealDisk disk = new RealDisk(folder);
+                Disk.File file = disk.create("log", 1)) {
+            assertThat(disk.lock(LOCK)).isTrue();
+            if (isReplaced) {
+                Files.move(
+                        Files.createFile(folder.resolve("new")), folder.resolve(LOCK), StandardCopyOption.ATOMIC_MOVE);
+            } else {
+                Files.delete(folder.resolve(LOCK));
+            }
+
+            assertThatThrownBy(() -> {
+                        while (!Thread.interrupted()) {
+                            file.writeDurably(0, ByteBuffer.allocate(1));
+                        }
+                    })
+                    .hasMessageContaining("the file was deleted");
+        }
+        assertThat(isFree(folder)).isTrue();
     }
 
     @Test
