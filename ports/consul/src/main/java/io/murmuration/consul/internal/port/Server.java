@@ -196,15 +196,18 @@ final class Server {
         });
     }
 
-    /** Returns the answer, and never fails. */
+    /** Returns the answer, on the port's thread, and never fails. */
     CompletionStage<Answer> answer(Request request) {
         begin();
         requests++;
-        return PortThread.done().thenCompose(now -> lookUps.answer(request)).exceptionally(failure -> {
-            Answer answer = Answer.failed(failure);
-            failed += answer.status() == 500 ? 1 : 0;
-            return answer;
-        });
+        // A failure skips the steps that lead back to this thread.
+        return PortThread.done().thenCompose(now -> lookUps.answer(request)).exceptionallyAsync(this::failed, thread);
+    }
+
+    private Answer failed(Throwable failure) {
+        Answer answer = Answer.failed(failure);
+        failed += answer.status() == 500 ? 1 : 0;
+        return answer;
     }
 
     private void tick() {

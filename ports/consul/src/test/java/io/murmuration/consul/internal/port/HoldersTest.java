@@ -108,6 +108,21 @@ class HoldersTest {
     }
 
     @Test
+    void aReleaseThatFailsIsAnsweredOnTheThreadOfThePort() {
+        String id = hold("");
+        cluster.faults().isolate(node);
+        var release = port.send("PUT", "kv/job/a?release=" + id, "");
+        pass(100);
+
+        port.whileBusy(() -> {
+            pass(15_000);
+            assertThat(release).isNotDone();
+        });
+
+        assertThat(cluster.await(release).status()).isEqualTo(500);
+    }
+
+    @Test
     void aBusyPortKeepsItsSessions() {
         String id = hold("");
         var waiting = port.block("kv/job/a");
