@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a member forgets of writers and shares, to stay bounded, changes no value. */
+/** A member forgets writers and shares to stay bounded, and no value changes. */
 class ForgettingTest {
 
     private static final int SEEDS = Integer.getInteger("murmuration.seeds", 100);

@@ -23,6 +23,7 @@ import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -31,6 +32,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +41,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +113,43 @@ class ManagementTest {
             return get(found);
         } finally {
             listening.close();
+        }
+    }
+
+    private static long connectionsInHeap() throws JMException {
+        Object histogram = ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                        "gcClassHistogram",
+                        new Object[] {new String[0]},
+                        new String[] {String[].class.getName()});
+        return histogram
+                .toString()
+                .lines()
+                .filter(line -> line.contains(" sun.net.httpserver.HttpConnection "))
+                .mapToLong(line -> Long.parseLong(line.trim().split("\\s+", -1)[1]))
+                .sum();
+    }
+
+    @Test
+    void connectionsThatEndEarlyTakeNoHeap() throws Exception {
+        ActorSystem<Void> service = service(ON);
+        try {
+            int port = get(Management.get(service).start()).getPort();
+            long before = connectionsInHeap();
+
+            for (int each = 0; each < 200; each++) {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    socket.getOutputStream()
+                            .write("PUT /tags HTTP/1.1\r\nContent-Length: 9\r\n\r\n{".getBytes(StandardCharsets.UTF_8));
+                    socket.shutdownOutput();
+                    socket.getInputStream().readAllBytes();
+                }
+            }
+
+            assertThat(connectionsInHeap() - before).isLessThan(100);
+        } finally {
+            stop(service);
         }
     }
 

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the key of a bucket has, big-endian: 1 format, 8 time, 8 missing permits, and 8 each for
+ * The value of a bucket has, big-endian: 1 format, 8 time, 8 missing permits, and 8 each for
  * permits, period and burst. The last four follow once more if there is a former bucket.
  *
  * @param former the bucket under a higher limit, while that misses more permits. Without it, each

@@ -101,7 +101,7 @@ final class RecordCalls {
     /** The newest record of a cluster that may not be open yet. A stale read does not end that. */
     private @Nullable ClusterRecord forming;
 
-    /** What the swaps of all nodes seem to permit. */
+    /** The lease that reads suggest. It gives no permit. */
     private final Lease renewed = new Lease();
 
     private long excusedNanos;

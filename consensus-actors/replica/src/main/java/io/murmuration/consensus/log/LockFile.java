@@ -65,7 +65,7 @@ final class LockFile implements AutoCloseable {
     /** What the file contains after {@link #close}; null if this process has not changed it. */
     private @Nullable String left;
 
-    /** What the file contained after the last write of this process. */
+    /** The content of the file after the last write of this process. */
     private String written = "";
 
     /** What identifies the locked file; null if the file system does not tell. */

@@ -188,7 +188,8 @@ public final class ManagementApi implements AutoCloseable {
             RequestGuard guard,
             @Nullable ClientCheck check,
             RequestDispatcher dispatcher,
-            RequestThreads threads) {
+            RequestThreads threads)
+            throws IOException {
         try (exchange) {
             threads.receive(exchange);
             var headers = exchange.getRequestHeaders();
@@ -219,8 +220,11 @@ public final class ManagementApi implements AutoCloseable {
                     "request ended early: path={} reason={}",
                     exchange.getRequestURI().getPath(),
                     e.toString());
+            // The JDK's server forgets a broken connection only if its handler throws.
+            throw e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            throw new IOException("the request was cut off", e);
         }
     }
 
