@@ -21,7 +21,10 @@ import io.murmuration.consensus.WorkerEvent;
 import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -240,6 +243,30 @@ class StashedMessagesTest {
     void itComesAgainToAClassWithTimersAndManyOtherObjects() {
         behavior = entity -> Behaviors.withTimers(timers ->
                 Behaviors.withStash(10, stash -> Behaviors.setup(context -> new Account(context, stash, entity))));
+        send("first");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainFromAStashInACollection() {
+        List<String> data =
+                Collections.nCopies(5_000, "row").stream().map(row -> row + 1).toList();
+        behavior = entity -> Behaviors.withStash(10, stash -> {
+            Map<String, List<?>> lanes = new TreeMap<>(Map.of("data", data, "slow", List.of(stash)));
+            return Behaviors.receiveMessage(message -> {
+                @SuppressWarnings("unchecked") // that lane has only the stash
+                StashBuffer<String> lane =
+                        (StashBuffer<String>) lanes.get("slow").get(0);
+                return switch (message) {
+                    case "throw" -> fail();
+                    case "loaded" -> Guards.unstashAll(lane, ready(entity));
+                    default -> stash(lane, message);
+                };
+            });
+        });
         send("first");
         tell("throw");
         tell("loaded");

@@ -12,10 +12,14 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +39,7 @@ final class Stashes {
     /** A behavior may also refer to all services of its application. */
     private static final int MAX_OBJECTS = 1_000;
 
-    private static final int MAX_HANDLERS = 200;
+    private static final int MAX_ELEMENTS = 200;
 
     private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
     private static final String TYPED = Behavior.class.getPackageName();
@@ -67,6 +71,17 @@ final class Stashes {
         }
     };
 
+    /** Those of the JDK, apart from wrappers, which may block or load from a database. */
+    private static final ClassValue<Boolean> IS_PLAIN_COLLECTION = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            String name = type.getName();
+            return (Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type))
+                    && name.startsWith("java.util.")
+                    && !name.startsWith("java.util.Collections$");
+        }
+    };
+
     private final IdentityHashMap<StashBuffer<?>, Integer> sizes = new IdentityHashMap<>();
 
     /** Finds the stashes of a behavior of this actor. */
@@ -86,15 +101,36 @@ final class Stashes {
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
-        while (!open.isEmpty() && seen.size() < MAX_OBJECTS) {
+        // Collections come last, since most hold data, which would use the bound up.
+        ArrayDeque<Object> collections = new ArrayDeque<>();
+        while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && collections.isEmpty())) {
             Object each = open.poll();
-            if (each instanceof StashBufferImpl<?> stash) {
+            if (each == null) {
+                elementsOf(collections.remove(), open);
+            } else if (each instanceof StashBufferImpl<?> stash) {
                 if (read(OWNER, stash) == actor) {
                     sizes.put(stash, stash.size());
                 }
             } else if (seen.add(each)) {
                 referredBy(each, open);
+                if (IS_PLAIN_COLLECTION.get(each.getClass())) {
+                    collections.add(each);
+                }
             }
+        }
+    }
+
+    private static void elementsOf(Object owner, ArrayDeque<Object> open) {
+        try {
+            Iterator<?> elements = (owner instanceof Map<?, ?> map ? map.values() : (Collection<?>) owner).iterator();
+            for (int count = 0; count < MAX_ELEMENTS && elements.hasNext(); count++) {
+                Object next = elements.next();
+                if (next != null && !(next instanceof String || next instanceof Number)) {
+                    open.add(next);
+                }
+            }
+        } catch (ConcurrentModificationException | NoSuchElementException | IndexOutOfBoundsException shared) {
+            // Another thread changes it, so it has no stash of this actor.
         }
     }
 
@@ -107,7 +143,7 @@ final class Stashes {
         for (Field way : WAYS.get(owner.getClass())) {
             Object next = read(way, owner);
             // A builder has its handlers in an array or a list. The last is as near as the first.
-            if (next instanceof Object[] few && few.length <= MAX_HANDLERS) {
+            if (next instanceof Object[] few && few.length <= MAX_ELEMENTS) {
                 Stream.of(few).filter(Objects::nonNull).forEach(open::add);
             } else if (next instanceof scala.collection.immutable.List<?> handlers
                     && owner.getClass().getName().startsWith(TYPED)) {
