@@ -61,6 +61,11 @@ final class Pull {
     /** How often it looks whether changes still have to wait. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
+    private static final Duration OLD_LEADER = Duration.ofMinutes(5);
+
+    /** More than any term. */
+    private static final long OTHER_LEADER = 1L << 40;
+
     /** Prefixes are read one by one, as their pages may fill the line. */
     private static final int SERVICES_AT_ONCE = 16;
 
@@ -72,6 +77,7 @@ final class Pull {
     private final SourceSite source;
     private final CopyWriter writer;
     private final Backlog backlog;
+    private final long begunNanos;
     private final ReturningInstances returning = new ReturningInstances();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<WatchHandle> watches = new ArrayList<>();
@@ -112,6 +118,7 @@ final class Pull {
         this.source = source;
         this.writer = writer;
         backlog = new Backlog(link);
+        begunNanos = now();
     }
 
     /** Starts. The result fails with the reason for which it has ended, unless it was stopped. */
@@ -191,9 +198,13 @@ final class Pull {
                         .thenApply(status -> new Mark(status.clusterId(), leaderOf(status), read.revision(), millis))));
     }
 
-    /** Names the process that leads. Earlier releases report only the term, which may recur. */
-    private static long leaderOf(GroupStatus status) {
-        return status.account().life() != 0 ? status.account().life() : status.term();
+    /**
+     * Names the process that leads. Earlier releases report only the term, which may recur, so
+     * their leader also counts as another one from time to time.
+     */
+    private long leaderOf(GroupStatus status) {
+        long life = status.account().life();
+        return life != 0 ? life : status.term() + (now() - begunNanos) / OLD_LEADER.toNanos() * OTHER_LEADER;
     }
 
     private void readSite() {

@@ -463,6 +463,36 @@ class LinkTest {
     }
 
     @Test
+    void aSiteOfAnEarlierReleaseIsComparedAlthoughItReportsNoRestart() {
+        reported = status -> status.with(GroupStatus.LogAccount.NONE);
+        west.await(kv(west).put("prices/tea", "lost"));
+        linkAll();
+        try (Cluster old = Cluster.start(new ClusterSettings(1, 3, ""))) {
+            for (int i = 0; i < 30; i++) {
+                old.await(kv(old).put("prices/tea", "other"));
+            }
+            // The watch passes the revision of the image, and so notices nothing.
+            for (int i = 0; i < 100; i++) {
+                west.await(kv(west).put("elsewhere", ""));
+            }
+            pass(Duration.ofSeconds(5));
+            long revision = west.await(kv(west).status()).revision();
+            while (old.await(kv(old).status()).revision() < revision) {
+                old.await(kv(old).put("elsewhere", ""));
+            }
+            Coordination image = any(old).coordination();
+            asked = far -> image;
+
+            for (int step = 0; step < 3_100; step++) {
+                old.time().advance(Duration.ofMillis(100));
+                pass(Duration.ofMillis(100));
+            }
+
+            assertThat(keys(east, "/_sites/west/prices/")).isEqualTo(Map.of("tea", "other"));
+        }
+    }
+
+    @Test
     void aCopyFollowsItsSiteWhileItIsCompared() {
         more = "murmuration.sites.west.services = []";
         fill("prices/", 100);
