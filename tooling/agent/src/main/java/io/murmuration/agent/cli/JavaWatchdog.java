@@ -2,12 +2,17 @@ package io.murmuration.agent.cli;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Scanner;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** The process of a {@link Watchdog} on a system without a shell. It reads the same lines. */
 final class JavaWatchdog {
+
+    private static final long LOOK_MILLIS = 200;
 
     private JavaWatchdog() {}
 
@@ -30,9 +35,27 @@ final class JavaWatchdog {
         lines.nextLine(); // the mark, which is of no use here
         if (lines.hasNextLong()) {
             // A handle knows when its process has started, so it kills no later one of that id.
-            Optional<ProcessHandle> program = ProcessHandle.of(lines.nextLong());
-            if (!lines.hasNext()) {
-                program.ifPresent(JavaWatchdog::kill);
+            Set<ProcessHandle> family = new HashSet<>();
+            ProcessHandle.of(lines.nextLong()).ifPresent(family::add);
+            CompletableFuture<Boolean> hasEnded = CompletableFuture.supplyAsync(lines::hasNext);
+            while (!hasEnded.isDone()) {
+                follow(family);
+                hasEnded.copy()
+                        .completeOnTimeout(false, LOOK_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+            }
+            if (!hasEnded.join()) {
+                family.forEach(JavaWatchdog::kill);
+            }
+        }
+    }
+
+    /** Only memory links a process to the program once its parent has ended. */
+    private static void follow(Set<ProcessHandle> family) {
+        family.removeIf(each -> !each.isAlive());
+        for (ProcessHandle each : List.copyOf(family)) {
+            if (each.parent().filter(family::contains).isEmpty()) {
+                each.descendants().forEach(family::add);
             }
         }
     }

@@ -11,10 +11,10 @@ import java.util.UUID;
  * when another process acquires the lock.
  *
  * <p>It is a shell that waits for the end of its input, which the kernel closes when this process
- * ends. It gets the id of the program, and finds its children with the {@code ps} of POSIX. Linux
- * also shows in {@code /proc} which processes have a mark in their environment. That finds those
- * whose parent has ended, and a program whose id has not been sent yet. A system without a shell,
- * such as Windows, runs {@link JavaWatchdog} instead.
+ * ends. It gets the id of the program, and finds its children with the {@code ps} of POSIX. A
+ * mark in the environment finds those whose parent has ended, and a program whose id has not been
+ * sent yet. Linux shows it in {@code /proc}, and macOS and BSD in their {@code ps}. A system
+ * without a shell, such as Windows, runs {@link JavaWatchdog} instead.
  */
 final class Watchdog implements AutoCloseable {
 
@@ -38,13 +38,19 @@ final class Watchdog implements AutoCloseable {
               kill -s KILL "$1"
             }
             [ -n "$program" ] && end "$program"
+            marked() {
+              if [ -r "$proc/self/environ" ]; then
+                grep -lsF "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
+              else
+                ps axeww -o pid= -o command= | while read -r pid rest; do
+                  case $rest in *"$mark"*) echo "$pid" ;; esac
+                done
+              fi
+            }
             quiet=0 rounds=0
-            while [ -r "$proc/self/environ" ] && [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
+            while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
               quiet=$((quiet + 1)) rounds=$((rounds + 1))
-              for environ in $(grep -lsF "$mark" "$proc"/[0-9]*/environ); do
-                pid=${environ#"$proc"/}
-                kill -9 "${pid%/environ}" && quiet=0
-              done
+              for pid in $(marked); do kill -9 "$pid" && quiet=0; done
               sleep 0.1
             done
             """;

@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -68,9 +67,12 @@ class WatchdogTest {
         assertKilledWith(holder, program);
     }
 
-    @Test
-    void onLinuxAProcessWhoseParentHasEndedIsKilledToo() throws Exception {
-        Process holder = holder("/bin/sh", "/proc", "sh", "-c", "echo $(sleep 600 >/dev/null & echo $!); sleep 600");
+    @ParameterizedTest
+    @CsvSource({"/bin/sh, /proc, 0", "/bin/sh, /none, 0", "/none, /none, 10"})
+    @Tag("slow")
+    void aProcessWhoseParentHasEndedIsKilledToo(String shell, String proc, int parentSeconds) throws Exception {
+        String script = "echo $(sleep 600 >/dev/null & echo $!; sleep " + parentSeconds + "); sleep 600";
+        Process holder = holder(shell, proc, "sh", "-c", script);
 
         assertKilledWith(holder, printedBy(holder));
     }
