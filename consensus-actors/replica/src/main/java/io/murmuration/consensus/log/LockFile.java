@@ -53,6 +53,9 @@ final class LockFile implements AutoCloseable {
     private static final long RENEWAL_MILLIS = 250;
     private static final long DOUBT_MILLIS = 4 * RENEWAL_MILLIS;
 
+    /** A write relies on a look at the file for this long. No other node starts that quickly. */
+    private static final long TRUST_NANOS = 10_000_000;
+
     /** The boot and the namespace in which the pid of this process counts; empty = unknown. */
     private static final String PID_SPACE = pidSpace();
 
@@ -74,6 +77,7 @@ final class LockFile implements AutoCloseable {
     private @Nullable FileLock held;
     private boolean isClosed;
     private volatile boolean isLost;
+    private volatile long lookedNanos = System.nanoTime();
 
     private LockFile(Path path, String property) throws IOException {
         this.path = path;
@@ -194,12 +198,23 @@ final class LockFile implements AutoCloseable {
             held = other;
             former.release();
         }
-        String found = read();
-        isLost = (!found.equals(written) && PID.matcher(found).find()) || !isAtPath();
+        look();
+    }
+
+    private synchronized void look() throws IOException {
+        if (!isClosed && !isLost) {
+            long now = System.nanoTime();
+            String found = read();
+            isLost = (!found.equals(written) && PID.matcher(found).find()) || !isAtPath();
+            lookedNanos = now;
+        }
     }
 
     /** Throws if another process has taken the directory, or is free to. */
     void requireHeld() throws IOException {
+        if (System.nanoTime() - lookedNanos > TRUST_NANOS) {
+            look();
+        }
         if (isLost) {
             throw new IOException("another process has taken " + path
                     + ", or the file was deleted: make sure that no other node uses the directory, and start again");

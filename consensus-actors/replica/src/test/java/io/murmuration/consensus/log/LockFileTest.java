@@ -56,6 +56,14 @@ class LockFileTest {
         }
     }
 
+    /** The thread that renews the lock looks later than that. */
+    private static void passTwentyMillis() {
+        long end = System.nanoTime() + 20_000_000;
+        while (end - System.nanoTime() > 0) {
+            Thread.onSpinWait();
+        }
+    }
+
     private Process holder(String... before) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(before);
         builder.command()
@@ -99,11 +107,9 @@ class LockFileTest {
             assertThat(disk.lock(LOCK)).isTrue();
             Files.writeString(folder.resolve(LOCK), note);
 
-            assertThatThrownBy(() -> {
-                        while (!Thread.interrupted()) {
-                            file.writeDurably(0, ByteBuffer.allocate(1));
-                        }
-                    })
+            passTwentyMillis();
+
+            assertThatThrownBy(() -> file.writeDurably(0, ByteBuffer.allocate(1)))
                     .hasMessageContaining("another process has taken");
             assertThatThrownBy(() -> disk.delete("log")).hasMessageContaining("another process has taken");
         }
@@ -125,11 +131,9 @@ class LockFileTest {
                 Files.delete(folder.resolve(LOCK));
             }
 
-            assertThatThrownBy(() -> {
-                        while (!Thread.interrupted()) {
-                            file.writeDurably(0, ByteBuffer.allocate(1));
-                        }
-                    })
+            passTwentyMillis();
+
+            assertThatThrownBy(() -> file.writeDurably(0, ByteBuffer.allocate(1)))
                     .hasMessageContaining("the file was deleted");
         }
         assertThat(isFree(folder)).isTrue();
