@@ -12,6 +12,7 @@ import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The actors of one node, and what they share with callers on other threads. */
@@ -66,9 +67,10 @@ record MembershipNode(
         ActorRef<WatchActor.Command> watch =
                 system.systemActorOf(WatchActor.create(published, subscriptions), WATCH_NAME, OwnDispatcher.props());
         if (system.address().hasGlobalScope()) {
-            subscriptions.tell(new SubscriptionsActor.Listen(
-                    new ListenerActor.Gate(new RestartedPeers(system), Runnable::run), true));
-            Quarantines.watch(system);
+            Consumer<MembershipListener> listen = listener -> subscriptions.tell(
+                    new SubscriptionsActor.Listen(new ListenerActor.Gate(listener, Runnable::run), true));
+            listen.accept(new RestartedPeers(system));
+            Quarantines.watch(system, listen);
         }
         leaveOnShutdown(system, settings, membership.narrow());
         return new MembershipNode(published, membership.narrow(), subscriptions, groups, watch, channels, loopback);

@@ -1,5 +1,6 @@
 package io.murmuration.membership;
 
+import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -8,6 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.UniqueAddress;
 import akka.remote.artery.ArteryTransport;
@@ -19,18 +21,29 @@ import akka.remote.artery.compress.CompressionProtocol.ActorRefCompressionAdvert
 import akka.remote.artery.compress.CompressionProtocol.ClassManifestCompressionAdvertisement;
 import akka.remote.artery.compress.CompressionTable;
 import io.murmuration.membership.internal.actor.OwnDispatcher;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.MembershipEvent;
+import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.Option;
 import scala.collection.immutable.Map$;
 import scala.runtime.BoxedUnit;
 
 /**
  * Ends the quarantines of Artery, which cut a peer off for as long as its process lives. Artery
  * imposes one after a long silence, when its control stream fails, and when system messages
- * overflow or are given up. That protects Akka's cluster and its watches of remote actors, so a
- * node that has neither forgets the peer instead. The next handshake is then like a first one, and
- * Artery frees the association of a peer that stays silent.
+ * overflow or are given up. That protects the members of Akka's cluster and watches of remote
+ * actors, so a node forgets any other peer instead. The next handshake is then like a first one,
+ * and Artery frees the association of a peer that stays silent.
+ *
+ * <p>It also forgets a member that has crashed, whose tables would take 130 KB until that silence.
  */
 final class Quarantines {
 
@@ -43,6 +56,9 @@ final class Quarantines {
     /** A peer has stopped in order some time ago. */
     private record Stopped(UniqueAddress peer) {}
 
+    /** The member at this address has been dead or replaced for some time. */
+    private record Gone(String address) {}
+
     /** A peer that was forgotten has answered again. */
     private record Returned(UniqueAddress peer, int resets) {}
 
@@ -50,6 +66,9 @@ final class Quarantines {
     private final ArteryTransport artery;
     private final ActorRef<Object> self;
     private final TimerScheduler<Object> timers;
+
+    /** The Akka addresses of the live members, by name. */
+    private final Map<String, String> addresses = new HashMap<>();
 
     private Quarantines(
             ExtendedActorSystem system, ArteryTransport artery, ActorRef<Object> self, TimerScheduler<Object> timers) {
@@ -60,17 +79,29 @@ final class Quarantines {
     }
 
     /** Does nothing for an actor system without Artery, or one that watches remote actors. */
-    static void watch(ActorSystem<?> typed) {
+    static void watch(ActorSystem<?> typed, Consumer<MembershipListener> listen) {
         ExtendedActorSystem system = (ExtendedActorSystem) typed.classicSystem();
         if (system.provider() instanceof RemoteActorRefProvider provider
                 && provider.transport() instanceof ArteryTransport artery
                 && !provider.remoteSettings().UseUnsafeRemoteFeaturesWithoutCluster()) {
             Behavior<Object> behavior = Behaviors.setup(context -> Behaviors.withTimers(timers ->
                     Behaviors.receiveMessage(new Quarantines(system, artery, context.getSelf(), timers)::on)));
-            var actor =
-                    Adapter.toClassic(typed.systemActorOf(behavior, "murmuration-quarantines", OwnDispatcher.props()));
-            system.eventStream().subscribe(actor, QuarantinedEvent.class);
-            system.eventStream().subscribe(actor, GracefulShutdownQuarantinedEvent.class);
+            ActorRef<Object> actor = typed.systemActorOf(behavior, "murmuration-quarantines", OwnDispatcher.props());
+            system.eventStream().subscribe(Adapter.toClassic(actor), QuarantinedEvent.class);
+            system.eventStream().subscribe(Adapter.toClassic(actor), GracefulShutdownQuarantinedEvent.class);
+            listen.accept(new MembershipListener() {
+                @Override
+                public void onSnapshot(MembershipView view) {
+                    view.members().forEach(actor::tell);
+                }
+
+                @Override
+                public void onEvent(MembershipEvent event) {
+                    if (event instanceof MembershipEvent.MemberChanged changed) {
+                        actor.tell(changed.member());
+                    }
+                }
+            });
         }
     }
 
@@ -91,15 +122,45 @@ final class Quarantines {
             forgets(stopped.peer());
         } else if (message instanceof Returned returned) {
             reset(returned);
+        } else if (message instanceof Member member) {
+            note(member);
+        } else if (message instanceof Gone gone && !addresses.containsValue(gone.address())) {
+            free(gone.address());
         }
         return Behaviors.same();
+    }
+
+    private void note(Member member) {
+        String address = member.isLive() ? member.endpoint(Attributes.AKKA).orElse("") : "";
+        String former = address.isEmpty() ? addresses.remove(member.name()) : addresses.put(member.name(), address);
+        if (former != null && !former.equals(address) && member.state() != MemberState.LEFT) {
+            long idleNanos =
+                    artery.settings().Advanced().StopIdleOutboundAfter().toNanos();
+            timers.startSingleTimer(new Gone(former), Duration.ofNanos(idleNanos));
+        }
+    }
+
+    /** Only a quarantine makes Artery delete the tables of a peer. */
+    private void free(String address) {
+        // A request for an association would create it.
+        Option<Address> known =
+                artery.remoteAddresses().find(each -> each.toString().equals(address));
+        if (known.isDefined()) {
+            Association association = artery.association(known.get());
+            Option<UniqueAddress> peer = association.associationState().uniqueRemoteAddress();
+            if (peer.isDefined() && !isOfAkkaCluster(peer.get())) {
+                association.quarantine(
+                        "its member is gone", Option.apply(peer.get().uid()), true);
+                forgets(peer.get());
+            }
+        }
     }
 
     /** Returns false if the quarantine has ended already, or is needed. */
     private boolean forgets(UniqueAddress peer) {
         // Artery returns null for an association that it has freed.
         Association association = artery.association(peer.uid());
-        while (association != null && !hasJoinedAkkaCluster()) {
+        while (association != null && !isOfAkkaCluster(peer)) {
             AssociationState state = association.associationState();
             if (!state.isQuarantined()) {
                 return false;
@@ -119,12 +180,16 @@ final class Quarantines {
         return false;
     }
 
-    private boolean hasJoinedAkkaCluster() {
+    /** Akka publishes the tombstone of a member before its removal, and keeps it for a day. */
+    private boolean isOfAkkaCluster(UniqueAddress peer) {
         if (!system.settings().HasCluster()) {
             return false;
         }
         Cluster cluster = Cluster.get(system);
-        return cluster.isTerminated() || cluster.state().getMembers().iterator().hasNext();
+        ClusterEvent.CurrentClusterState state = cluster.state();
+        return cluster.isTerminated()
+                || state.members().exists(each -> each.uniqueAddress().longUid() == peer.uid())
+                || state.memberTombstones().exists(each -> each.longUid() == peer.uid());
     }
 
     /**

@@ -3,14 +3,17 @@ package io.murmuration.membership;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.ExtendedActorSystem;
+import akka.actor.PoisonPill;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.Cluster;
 import akka.remote.RemoteActorRefProvider;
 import akka.remote.artery.ArteryTransport;
 import akka.remote.artery.Association;
+import akka.remote.artery.GracefulShutdownQuarantinedEvent;
 import akka.remote.artery.QuarantinedEvent;
 import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import akka.remote.artery.compress.CompressionTable;
@@ -121,6 +124,49 @@ class QuarantinesTest {
 
             back.works();
             there.works();
+        }
+    }
+
+    @Test
+    void aMemberOfAkkaClusterLiftsTheQuarantineOfANodeOutsideIt() {
+        try (TestNode a = TestNode.start("a", "akka.remote.artery.untrusted-mode = off");
+                TestNode b = TestNode.start("b", "")) {
+            Cluster cluster = Cluster.get(a.kit.system());
+            cluster.join(cluster.selfAddress());
+            await().atMost(PATIENCE).until(() -> cluster.state().members().nonEmpty());
+            Way there = Way.of(a, b);
+            Way back = Way.of(b, a);
+            there.works();
+            back.works();
+            var quarantines = events(a, QuarantinedEvent.class);
+
+            association(a, b).quarantine("as after six hours of silence");
+            quarantines.receiveMessage(PATIENCE);
+
+            there.works();
+            back.works();
+        }
+    }
+
+    @Test
+    void aMemberThatIsDeadIsForgottenAndReachedAgainIfItsProcessLives() {
+        try (TestNode a = TestNode.start("a", IDLES).joined();
+                TestNode b = TestNode.start("b", "").joined(a)) {
+            a.awaitLive("a", "b");
+            Way there = Way.of(a, b);
+            Way back = Way.of(b, a);
+            there.works();
+            back.works();
+            var freed = events(a, GracefulShutdownQuarantinedEvent.class);
+
+            b.kit.system()
+                    .classicSystem()
+                    .actorSelection("/system/murmuration-membership")
+                    .tell(PoisonPill.getInstance(), null);
+            freed.receiveMessage(PATIENCE);
+
+            there.works();
+            back.works();
         }
     }
 
