@@ -61,7 +61,7 @@ public final class HandoverCore {
         /** Tells the operator that a replica stops although it was not relieved. */
         void notRelieved(String group, String reason);
 
-        /** Tells the operator that the state of an application's group ends with this node. */
+        /** Tells the operator that no other node has taken an application's group over. */
         void lastOf(String group);
 
         /** The handover has ended. This is called once. */
@@ -90,9 +90,14 @@ public final class HandoverCore {
         /** Stops the replica of the store, which was removed for good. */
         void releaseStore();
 
-        /** Returns whether a group is being started, which needs the store. */
+        /** Returns whether a group is being started or parked, which needs the store. */
         default boolean changesGroups() {
             return false;
+        }
+
+        /** Leaves in the store those groups that no other node has, then calls {@code then}. */
+        default void parkGroups(Runnable then) {
+            then.run();
         }
     }
 
@@ -191,7 +196,7 @@ public final class HandoverCore {
         List<Replica> others = replicas.others();
         groups = others.size();
         if (groups == 0) {
-            end(Outcome.OUT);
+            replicas.parkGroups(() -> end(Outcome.OUT));
         }
         others.forEach(each -> new Wait(replicas, each, false, now).look());
     }
@@ -319,7 +324,7 @@ public final class HandoverCore {
 
         private void leftGroup() {
             if (--groups == 0) {
-                end(Outcome.OUT);
+                replicas.parkGroups(() -> end(Outcome.OUT));
             }
         }
     }

@@ -64,7 +64,7 @@ final class CommandPermits {
         int passing = 0;
         for (int i = 0; i < queue.count(); i++) {
             Request request = CommandHandler.innerOf(queue.request(i));
-            if (isOpen && tooFew != null && request instanceof Command) {
+            if (isOpen && tooFew != null && request instanceof Command command && !keepsGroup(command)) {
                 context.refuse(queue.origin(i), queue.request(i).id(), tooFew);
             } else if (isOpen && passes(request)) {
                 queue.copy(i, passing++, 0);
@@ -82,6 +82,10 @@ final class CommandPermits {
         }
         behind.clear();
         waitingSessions.clear();
+    }
+
+    private boolean keepsGroup(Command command) {
+        return context.state.machine().keepsGroup(ByteBuffer.wrap(command.command()));
     }
 
     private @Nullable Refusal tooFewVoters() {

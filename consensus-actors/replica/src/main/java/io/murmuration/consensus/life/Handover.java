@@ -103,6 +103,6 @@ final class Handover implements HandoverCore.Node {
 
     @Override
     public void lastOf(String group) {
-        process.log(Level.WARN, "no other instance runs this group, so its state ends with this one: group=" + group);
+        process.log(Level.INFO, "no other instance runs this group, so it is parked in the store: group=" + group);
     }
 }

@@ -121,6 +121,9 @@ public final class FeatureLevel {
     /** A publication can require that other documents do not exist. */
     public static final int ABSENT_DOCUMENTS = 16;
 
+    /** The store keeps the group of an application while no transient node runs it. */
+    public static final int PARKED_GROUPS = 16;
+
     /** The highest level that this release supports. */
     public static final int NEWEST = ARBITER;
 

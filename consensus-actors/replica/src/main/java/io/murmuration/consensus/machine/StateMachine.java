@@ -122,6 +122,14 @@ public interface StateMachine {
     }
 
     /**
+     * Returns whether a command only keeps the state of another group, whose node leaves. A new
+     * cluster takes it before it has had its first voters, as the backup has that state too.
+     */
+    default boolean keepsGroup(ByteBuffer command) {
+        return false;
+    }
+
+    /**
      * Returns the longest time of each kind for which present holders and waiters may rely on this
      * state, and former holders on an earlier one. The leader asks every few seconds.
      *

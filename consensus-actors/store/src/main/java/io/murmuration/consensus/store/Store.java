@@ -159,6 +159,7 @@ public final class Store implements StateMachine, History {
             case StoreCodec.RIGHTS -> new RightsCommand(in, this);
             case StoreCodec.JOB -> new JobCommand(in, this);
             case StoreCodec.SITE -> new SiteCommand(in, this);
+            case StoreCodec.PARK -> new ParkCommand(in, this);
             case StoreCodec.CONSUL -> new ConsulCommand(in, this);
             case StoreCodec.COUNTERS -> new CountersCommand(in, keys);
             case NumberChange.COMMAND -> new NumberCommand(in, recipeKeys(), keys.beforeFirstId());
@@ -339,6 +340,17 @@ public final class Store implements StateMachine, History {
     @Override
     public boolean isAboutVoters(ByteBuffer query) {
         return query.equals(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(Bytes.of(GroupCalls.PAUSE)))));
+    }
+
+    @Override
+    public boolean keepsGroup(ByteBuffer command) {
+        try {
+            // Only the node that takes a group out deletes keys.
+            return read(command) instanceof ParkCommand park
+                    && park.txn.then().stream().allMatch(Op.Put.class::isInstance);
+        } catch (CoordinationException unreadable) {
+            return false;
+        }
     }
 
     @Override

@@ -38,6 +38,7 @@ public final class StoreCodec {
     static final int DESCRIPTION = 29;
     static final int SITE = 32;
     static final int CONSUL = 33;
+    static final int PARK = 37;
 
     static final int RANGE = 1;
     static final int CHILDREN = 2;
@@ -50,6 +51,9 @@ public final class StoreCodec {
     /** The prefixes of the keys of services, scheduled jobs and rollouts of configuration. */
     public static final List<Bytes> RECIPE_KEYS =
             List.of(Bytes.of("/_services/"), Bytes.of("/_jobs/"), Bytes.of("/_rollouts/"));
+
+    /** The prefix of the keys in which groups of applications are parked. */
+    public static final Bytes GROUP_KEYS = Bytes.of("/_groups/");
 
     /** The prefixes of the keys of scheduled jobs. */
     static final List<Bytes> JOB_KEYS = List.of(JobState.ALL, JobHistory.ALL);
@@ -100,6 +104,11 @@ public final class StoreCodec {
      */
     public static byte[] encodeSite(Txn txn) {
         return encode(SITE, SiteCommand.checked(txn));
+    }
+
+    /** Does the same for the keys of parked groups. */
+    public static byte[] encodePark(Txn txn) {
+        return encode(PARK, ParkCommand.checked(txn));
     }
 
     /** Does the same for a transaction that writes the keys of Consul's port. */

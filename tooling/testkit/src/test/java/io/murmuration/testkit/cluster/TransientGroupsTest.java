@@ -16,9 +16,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The group of an application is in the backups of instances that do not run it. */
+/** The group of an application outlives instances that do not run it. */
 @Tag("cluster")
 @Tag("slow")
 class TransientGroupsTest {
@@ -49,6 +51,12 @@ class TransientGroupsTest {
     private static Instance afterStopOfAll(Platform platform) {
         platform.stop(platform.running);
         return platform.start(1).get(0);
+    }
+
+    private static Instance replace(Platform platform, Instance old) {
+        Instance next = platform.start(1).get(0);
+        platform.stop(List.of(old));
+        return next;
     }
 
     @Test
@@ -82,6 +90,87 @@ class TransientGroupsTest {
             platform.crash(platform.running);
 
             assertThat(read(platform, platform.start(1).get(0))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void successorsThatRunTheGroupLaterContinueItOnce() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            Instance next = replace(platform, afterStopOfAll(platform));
+            platform.start(2);
+            platform.pass(A_WHILE);
+
+            platform.running.forEach(each -> each.coordination.run(Memo.REPLICATED));
+
+            assertThat(read(platform, next)).isEqualTo("kept");
+            write(platform, next, "later");
+            platform.pass(A_WHILE);
+            assertThat(platform.running).allMatch(each -> read(platform, each).equals("later"));
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("later");
+        }
+    }
+
+    @Test
+    void aRunningGroupOutlivesASuccessorThatNeverRunsIt() {
+        try (Platform platform = platform()) {
+            Instance next = replace(platform, startAndWrite(platform));
+            assertThat(platform.await(next.coordination.backup()).head().missing())
+                    .isEmpty();
+
+            Instance third = afterStopOfAll(platform);
+            assertThat(read(platform, third)).isEqualTo("kept");
+            write(platform, third, "later");
+
+            assertThat(read(platform, replace(platform, third))).isEqualTo("later");
+        }
+    }
+
+    @Test
+    void anInstanceThatRunsTheGroupGetsItFromOneThatDoesNot() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            Instance idle = afterStopOfAll(platform);
+            Instance other = platform.start(1).get(0);
+            other.coordination.run(Memo.REPLICATED);
+            platform.pass(Duration.ofSeconds(35));
+
+            assertThat(read(platform, other)).isEqualTo("kept");
+            write(platform, other, "later");
+            assertThat(read(platform, idle)).isEqualTo("later");
+            platform.pass(A_WHILE);
+            platform.stop(List.of(other));
+            assertThat(read(platform, idle)).isEqualTo("later");
+        }
+    }
+
+    @Test
+    void instancesThatStopBeforeTheirClusterTakesCommandsKeepTheGroup() {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            platform.stop(platform.running);
+            List<Instance> next = platform.launch(3, "murmuration.consensus.expect = 3");
+            platform.awaitExactly(() -> next.get(0).joined.isDone());
+            platform.crash(next.subList(2, 3));
+            platform.pass(A_WHILE.multipliedBy(2));
+            platform.stop(next.subList(0, 1));
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("kept");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 300, 5_000})
+    void instancesThatStopTogetherWithoutRunningTheGroupKeepIt(int afterMillis) {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            platform.stop(platform.running);
+            List<Instance> next = platform.launch(3, "murmuration.consensus.expect = 3");
+            platform.awaitExactly(() -> next.stream().allMatch(each -> each.joined.isDone()));
+            platform.pass(Duration.ofMillis(afterMillis));
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("kept");
         }
     }
 

@@ -98,6 +98,11 @@ record ActorReplicas(
     }
 
     @Override
+    public void parkGroups(Runnable then) {
+        hosts.groups.parkAll(then);
+    }
+
+    @Override
     public boolean isActive() {
         return hosts.isActive();
     }

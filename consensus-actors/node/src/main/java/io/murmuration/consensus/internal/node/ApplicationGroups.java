@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -27,12 +28,14 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the groups of applications on a {@link ReplicaHost}, and gives their states to backups,
- * also of those whose log is there and that do not run. Only the node's actor uses it.
+ * Starts the groups of applications on a {@link ReplicaHost}, and keeps the state of those that do
+ * not run: it is in the node's backups, and a transient node {@linkplain ParkedGroup parks} what no
+ * other node has. Only the node's actor uses it.
  */
 final class ApplicationGroups {
 
@@ -43,6 +46,9 @@ final class ApplicationGroups {
 
     private static final Duration SOON = Duration.ofMillis(20);
     private static final Duration ANSWER = Duration.ofSeconds(5);
+
+    /** The application has this long to run a group whose log a transient node has. */
+    private static final Duration UNUSED = Duration.ofSeconds(30);
 
     private static final int LOOKS_UNTIL_TOLD = 20;
 
@@ -56,11 +62,14 @@ final class ApplicationGroups {
     /** The groups that are to run here, started or not. */
     private final Map<String, Replicated<?, ?>> wanted = new TreeMap<>();
 
-    /** The groups that are being started. */
+    /** The groups that are being started or parked. Each has one such task at a time. */
     private final Set<String> busy = new TreeSet<>();
 
     /** The groups whose log another thread uses. */
     private final Set<String> open = new TreeSet<>();
+
+    /** The groups for which the store may still get a command that parks them. */
+    private final Set<String> unsure = new TreeSet<>();
 
     /** Groups that could not be started yet, each with the reasons that were logged. */
     private final Set<String> loggedReasons = new TreeSet<>();
@@ -105,8 +114,12 @@ final class ApplicationGroups {
             after(PAUSE, () -> run(replicated));
             return;
         }
-        GroupBootstrap.decide(store(), name, host.replicaId())
-                .thenComposeAsync(founding -> launch(replicated, founding), actor)
+        Kv kv = kv();
+        long self = host.replicaId();
+        GroupBootstrap.decide(kv.client(), name, self)
+                .thenCompose(founding -> ParkedGroup.read(kv, name)
+                        .thenComposeAsync(this::takeIfParked, actor)
+                        .thenComposeAsync(parked -> start(replicated, founding, parked), actor))
                 .whenCompleteAsync(
                         (done, failure) -> {
                             busy.remove(name);
@@ -129,20 +142,54 @@ final class ApplicationGroups {
         after(PAUSE, () -> run(replicated));
     }
 
-    private CompletionStage<Boolean> launch(Replicated<?, ?> replicated, GroupBootstrap founding) {
+    private CompletionStage<ParkedGroup> takeIfParked(ParkedGroup found) {
+        if (!found.isParked()) {
+            return unsure.contains(found.name())
+                    ? found.clear(kv()).thenApply(revision -> found)
+                    : CompletableFuture.completedStage(found);
+        }
+        return found.taker() != host.replicaId() && host.isLocated(found.taker())
+                ? CompletableFuture.failedStage(new IllegalStateException("another node takes it from the store"))
+                : found.take(kv(), host.replicaId());
+    }
+
+    private CompletionStage<Boolean> start(Replicated<?, ?> replicated, GroupBootstrap founding, ParkedGroup parked) {
+        String name = replicated.name();
+        unsure.remove(name);
+        if (!parked.isParked()) {
+            return launch(replicated, founding, parked);
+        }
+        Kv kv = kv();
+        long cluster = host.clusterId();
+        ReplicaAddress self = host.self(host.replicaId());
+        return parked.state(kv)
+                .thenComposeAsync(state -> withLog(name, () -> logs.continueFrom(state, cluster, self)), actor)
+                .thenCompose(created -> parked.clear(kv))
+                .thenComposeAsync(
+                        revision -> {
+                            LOG.info("group continues from its state in the store: group={}", name);
+                            return launch(replicated, founding, null);
+                        },
+                        actor);
+    }
+
+    /** @param parked null if the log was just created from the state in the store */
+    private CompletionStage<Boolean> launch(
+            Replicated<?, ?> replicated, GroupBootstrap founding, @Nullable ParkedGroup parked) {
         String name = replicated.name();
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
-        return withLog(name, () -> open(replicated, founding, cluster, self)).handle((opened, failure) -> {
-            if (opened == null && host.isRunning()) {
-                publish.accept(new CoordinationEvent.Stopped("group '" + name
-                        + "' cannot run on this node: "
-                        + GroupClient.causeOf(failure).getMessage()));
-            } else if (opened != null) {
-                onOpened(replicated, founding, opened);
-            }
-            return opened != null;
-        });
+        return withLog(name, () -> open(replicated, founding, parked, cluster, self))
+                .handle((opened, failure) -> {
+                    if (opened == null && host.isRunning()) {
+                        publish.accept(new CoordinationEvent.Stopped("group '" + name
+                                + "' cannot run on this node: "
+                                + GroupClient.causeOf(failure).getMessage()));
+                    } else if (opened != null) {
+                        onOpened(replicated, founding, opened);
+                    }
+                    return opened != null;
+                });
     }
 
     /**
@@ -168,11 +215,20 @@ final class ApplicationGroups {
 
     /** Opens or creates the log of a group; on any thread. */
     private ReplicaHost.Opened open(
-            Replicated<?, ?> replicated, GroupBootstrap founding, long cluster, ReplicaAddress self) {
+            Replicated<?, ?> replicated,
+            GroupBootstrap founding,
+            @Nullable ParkedGroup parked,
+            long cluster,
+            ReplicaAddress self) {
         String name = replicated.name();
         try {
-            boolean begins = !logs.exists(name);
-            return new ReplicaHost.Opened(name, replicated, logs.host(name, cluster, self, founding), begins);
+            if (parked != null && parked.term() > 0) {
+                logs.setAsideIfOutdated(parked);
+            }
+            boolean begins = parked == null || !logs.exists(name);
+            // The first founder has no part in a group that was parked.
+            GroupBootstrap first = parked == null || parked.term() > 0 ? new GroupBootstrap(0, true) : founding;
+            return new ReplicaHost.Opened(name, replicated, logs.host(name, cluster, self, first), begins);
         } catch (DamagedLogException damaged) {
             String why = setAside(name, String.valueOf(damaged.getMessage()));
             actor.execute(() -> publish.accept(new CoordinationEvent.Waiting(why)));
@@ -194,28 +250,39 @@ final class ApplicationGroups {
         }
         host.launch(replicated, opened);
         if (founding.founder() == host.replicaId() && !founding.begun()) {
-            GroupBootstrap.begun(store(), opened.group(), host.replicaId())
+            GroupBootstrap.begun(kv().client(), opened.group(), host.replicaId())
                     .whenComplete((done, failure) -> LOG.debug("group bootstrapped: group={}", opened.group()));
         }
         watch(Objects.requireNonNull(host.hosted(opened.group())), 0);
     }
 
-    /** Says why calls fail if the store has a leader, and this replica has long had none. */
+    /** Starts a replica without a leader anew if its group was parked, and else says why. */
     private void watch(HostedReplica each, int looks) {
         after(PAUSE, () -> {
-            HostedReplica store = host.hosted(Coordination.STORE);
-            if (store == null || !mayStart() || !each.equals(host.hosted(each.name))) {
+            if (!mayStart() || !each.equals(host.hosted(each.name))) {
                 return;
             }
-            if (looks == LOOKS_UNTIL_TOLD) {
-                LOG.error(
-                        "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"
-                                + " have its log; if they are gone for good, restore a backup that has the group, or"
-                                + " use another name\"",
-                        each.name);
+            if (each.hearsLeader()) {
+                watch(each, 0);
+                return;
             }
-            watch(each, store.hearsLeader() && !each.hearsLeader() ? looks + 1 : 0);
+            ParkedGroup.read(kv(), each.name).whenCompleteAsync((found, failure) -> looked(each, looks, found), actor);
         });
+    }
+
+    private void looked(HostedReplica each, int looks, @Nullable ParkedGroup found) {
+        if (found != null && found.isParked() && mayStart()) {
+            stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
+            return;
+        }
+        if (found != null && looks == LOOKS_UNTIL_TOLD) {
+            LOG.error(
+                    "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"
+                            + " have its log; if they are gone for good, restore a backup that has the group, or use"
+                            + " another name\"",
+                    each.name);
+        }
+        watch(each, found == null ? looks : looks + 1);
     }
 
     private CompletionStage<Boolean> stop(HostedReplica each) {
@@ -261,7 +328,7 @@ final class ApplicationGroups {
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         each.actor.tell(new RaftActor.Freeze(frozen, seals));
         after(ANSWER, () -> frozen.cancel(false));
-        return frozen.thenApply(state -> new State(name, state, true))
+        return frozen.thenApply(state -> new State(name, state, seals, true))
                 .exceptionallyComposeAsync(
                         notNow -> last
                                 ? stop(each).thenCompose(stopped -> read(name))
@@ -279,6 +346,90 @@ final class ApplicationGroups {
                             return state == null ? State.none(name) : state;
                         },
                         actor);
+    }
+
+    /** Parks the groups that would end with this node, and then calls {@code then}. */
+    void parkAll(Runnable then) {
+        end().thenCompose(idle -> states(true))
+                .thenCompose(states -> CompletableFuture.allOf(states.stream()
+                        .map(each -> park(each).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)))
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure != null) {
+                                LOG.error("groups may end with this node", failure);
+                            }
+                            then.run();
+                        },
+                        actor);
+    }
+
+    /** Parks those logs in the directory that the application does not run, so that others can. */
+    void parkUnusedLater() {
+        for (String name : logs.directory().groups()) {
+            if (!name.equals(Coordination.STORE)) {
+                parkIfUnused(name);
+            }
+        }
+    }
+
+    private void parkIfUnused(String name) {
+        after(UNUSED, () -> {
+            if (mayStart() && !wanted.containsKey(name) && busy.add(name)) {
+                state(name, false).thenCompose(this::park).thenAccept(isDone -> {
+                    busy.remove(name);
+                    if (!isDone) {
+                        parkIfUnused(name);
+                    }
+                });
+            }
+        });
+    }
+
+    /** Completes in the actor, with false after a failure. */
+    private CompletionStage<Boolean> park(State state) {
+        FrozenGroup frozen = state.frozen();
+        if (frozen == null || !state.isAlone()) {
+            return CompletableFuture.completedStage(true);
+        }
+        Kv kv = kv().within(ANSWER.multipliedBy(2));
+        return ParkedGroup.read(kv, state.group())
+                .thenComposeAsync(
+                        found -> found.outdates(frozen.term())
+                                ? CompletableFuture.completedStage(0L)
+                                : park(kv, found, frozen),
+                        actor)
+                .handleAsync(
+                        (revision, failure) -> {
+                            if (failure != null) {
+                                notParked(state.group(), GroupClient.causeOf(failure));
+                            }
+                            return failure == null;
+                        },
+                        actor);
+    }
+
+    private CompletionStage<Long> park(Kv kv, ParkedGroup found, FrozenGroup state) {
+        unsure.add(state.group());
+        return found.write(kv, state).thenCompose(written -> written.park(kv)).whenComplete((revision, failure) -> {
+            if (failure == null) {
+                LOG.info("group parked in the store, until a node runs it: group={}", state.group());
+            } else {
+                // If this fails too, the next start of the group deletes the parts.
+                found.clear(kv);
+            }
+        });
+    }
+
+    private void notParked(String name, Throwable cause) {
+        if (!ended) {
+            LOG.warn("group not parked in the store, will retry: group={} reason={}", name, cause.toString());
+            return;
+        }
+        LOG.error(
+                "the store has not taken the state of this group, which ends with this node: group={} reason={}",
+                name,
+                cause.toString());
     }
 
     private CompletionStage<Boolean> when(BooleanSupplier condition) {
@@ -299,7 +450,7 @@ final class ApplicationGroups {
         context.scheduleOnce(delay, context.getSelf(), new ReplicaHostCommand.Continue(work));
     }
 
-    private GroupClient store() {
-        return host.calls(Coordination.STORE);
+    private Kv kv() {
+        return new Kv(host.calls(Coordination.STORE));
     }
 }

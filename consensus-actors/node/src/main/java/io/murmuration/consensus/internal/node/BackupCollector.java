@@ -6,6 +6,7 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -20,7 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -111,19 +114,26 @@ public final class BackupCollector {
                 });
     }
 
-    /** The store, with the groups of applications that it names. */
-    private record Known(FrozenGroup store, List<String> founded) {
+    /** The store, with what it says about the groups of applications. */
+    private record Known(FrozenGroup store, List<String> founded, Map<String, ParkedGroup> parked) {
 
         static Known in(FrozenGroup frozen, Store store) {
             Bytes founders = GroupBootstrap.founders();
-            ByteBuffer query = ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(KeyRange.prefix(founders))));
-            return new Known(
-                    frozen,
-                    StoreCodec.decodeRange(store.query(query)).entries().stream()
-                            .map(entry -> entry.key().toArray())
-                            .map(key -> new String(
-                                    key, founders.size(), key.length - founders.size(), StandardCharsets.UTF_8))
-                            .toList());
+            List<String> founded = find(store, KeyRange.prefix(founders)).stream()
+                    .map(entry -> entry.key().toArray())
+                    .map(key -> new String(key, founders.size(), key.length - founders.size(), StandardCharsets.UTF_8))
+                    .toList();
+            Map<String, ParkedGroup> parked = new TreeMap<>();
+            for (String group : founded) {
+                Bytes key = Bytes.of(ParkedGroup.KEYS + group);
+                find(store, KeyRange.single(key)).forEach(entry -> parked.put(group, ParkedGroup.of(entry)));
+            }
+            return new Known(frozen, founded, parked);
+        }
+
+        private static List<KeyValue> find(Store store, KeyRange range) {
+            return StoreCodec.decodeRange(store.query(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(range)))))
+                    .entries();
         }
     }
 
@@ -133,7 +143,8 @@ public final class BackupCollector {
         Set<String> outdated = new TreeSet<>();
         for (State each : states) {
             FrozenGroup frozen = each.frozen();
-            if (frozen != null) {
+            ParkedGroup parked = known.parked().get(each.group());
+            if (frozen != null && (parked == null || !parked.outdates(frozen.term()))) {
                 groups.add(frozen);
                 missing.remove(each.group());
                 if (!each.isCurrent()) {
@@ -141,6 +152,7 @@ public final class BackupCollector {
                 }
             }
         }
+        known.parked().values().stream().filter(ParkedGroup::isParked).forEach(each -> missing.remove(each.name()));
         if (freeze.last() && !missing.isEmpty()) {
             LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
         }

@@ -4,6 +4,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.InitialSnapshot;
 import io.murmuration.consensus.log.LogRefusedException;
@@ -31,12 +32,13 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * What a node has of an application's group.
      *
      * @param frozen null if it has no state
+     * @param isAlone whether no other replica can continue the group
      * @param isCurrent false for a log that takes no part, while other voters may have gone on
      */
-    record State(String group, @Nullable FrozenGroup frozen, boolean isCurrent) {
+    record State(String group, @Nullable FrozenGroup frozen, boolean isAlone, boolean isCurrent) {
 
         static State none(String group) {
-            return new State(group, null, true);
+            return new State(group, null, false, true);
         }
     }
 
@@ -132,7 +134,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             }
             long term = log.term(log.lastIndex());
             FrozenGroup frozen = new FrozenGroup(group, snapshot.index(), term, image.version(), image.content());
-            return new State(group, frozen, isAlone);
+            return new State(group, frozen, isAlone, isAlone);
         }
     }
 
@@ -148,6 +150,35 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         } catch (ConfigChangeException skipped) {
             return before;
         }
+    }
+
+    /** Sets the log of a group aside if the group has gone on without it. */
+    void setAsideIfOutdated(ParkedGroup parked) {
+        String group = parked.name();
+        if (exists(group)) {
+            boolean isOutdated;
+            try (SegmentedLog log = open(group, SegmentedLog.identity(directory.logDisk(group)))) {
+                isOutdated = log.lastIndex() > 0 && parked.outdates(log.term(log.lastIndex()));
+            }
+            if (isOutdated) {
+                directory.setGroupAside(group);
+            }
+        }
+    }
+
+    /** Replaces the log of a group by that of its only voter. Returns the id of that replica. */
+    long continueFrom(FrozenGroup state, long cluster, ReplicaAddress node) {
+        String group = state.group();
+        if (directory.groups().contains(group)) {
+            directory.setGroupAside(group);
+        }
+        NewCluster logs = new NewCluster(cluster, directory::logDisk, settings);
+        ReplicaAddress self = directory.hasSetAside(group)
+                ? new ReplicaAddress(logs.drawId(), node.node(), node.endpoint(), node.level())
+                : node;
+        SnapshotMeta start = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);
+        logs.takeGroup(group, self, start, state.content()).close();
+        return self.replica();
     }
 
     /** Returns whether the log exists. A crash can leave its folder without a log. */

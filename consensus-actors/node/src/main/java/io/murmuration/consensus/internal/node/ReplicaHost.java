@@ -207,6 +207,9 @@ final class ReplicaHost {
             return group;
         });
         startBackups(Objects.requireNonNull(hosted(Coordination.STORE)).actor);
+        if (settings.isTransient()) {
+            groups.parkUnusedLater();
+        }
     }
 
     LocalTree tree() {
@@ -546,6 +549,11 @@ final class ReplicaHost {
 
     long clusterId() {
         return clusterId;
+    }
+
+    /** Returns whether a live member has this replica of the store. */
+    boolean isLocated(long replica) {
+        return located.containsKey(replica);
     }
 
     /** Returns whether the node stays in its cluster, with a replica of the store. */
