@@ -306,7 +306,12 @@ final class Database {
                     if (create) {
                         createTables(connection);
                     }
-                    return work.with(connection);
+                    T result = work.with(connection);
+                    // A switchover leaves connections open, and some users may write in spite of it.
+                    if (seconds == RECORD_SECONDS && Dialect.of(connection) == Dialect.MARIADB) {
+                        requirePrimary(connection);
+                    }
+                    return result;
                 } catch (SQLException | RuntimeException e) {
                     create = NO_TABLE.contains(stateOf(e));
                     if (attempt < ATTEMPTS && (create || ROLLED_BACK.contains(stateOf(e)))) {
@@ -338,11 +343,15 @@ final class Database {
                 formerTimeoutMillis = -1;
             }
             connection.setAutoCommit(true);
+            requirePrimary(connection);
+            return connection;
+        }
+
+        private static void requirePrimary(Connection connection) throws SQLException {
             if (Dialect.of(connection).isStandby(connection)) {
                 throw new SQLException(
                         "the server is a standby or read-only, and only the primary has the present state");
             }
-            return connection;
         }
 
         private static void createTables(Connection connection) throws SQLException {

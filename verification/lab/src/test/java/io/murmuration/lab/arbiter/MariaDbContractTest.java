@@ -93,6 +93,9 @@ class MariaDbContractTest extends SqlContract {
             Arbiter own = closedLater(Arbiters.open(urlOf(at, "shop"), system));
             String version = own.swap("r", null, bytes("a")).orElseThrow();
             execute(urlOf(at, ""), "SET GLOBAL read_only = ON");
+            assertThatIOException()
+                    .isThrownBy(() -> own.swap("after-a-switchover", null, bytes("a")))
+                    .withMessageContaining("read-only");
             Arbiter other = closedLater(Arbiters.open(urlOf(at, "shop"), system));
             Throwable ofReplica = catchThrowable(() -> other.read("r"));
             execute(
