@@ -37,6 +37,11 @@ public final class AutopilotCore {
             return Fleet.of(view());
         }
 
+        /** Returns the nodes whose votes an application's group follows; none for the store. */
+        default List<String> votersOfStore() {
+            return List.of();
+        }
+
         /** Calls {@link AutopilotCore#wake} after a delay. At most one such call is due. */
         void wakeAfter(Duration delay);
 
@@ -230,7 +235,8 @@ public final class AutopilotCore {
     }
 
     private void act(GroupStatus status, @Nullable String paused) {
-        GroupView groupView = GroupView.of(status, node.view(), absenceTracker, goal, group.isStore());
+        GroupView groupView = GroupView.of(status, node.view(), absenceTracker, goal, group.isStore())
+                .following(node.votersOfStore());
         hurries = paused == null && groupView.isAnyLeaving();
         Decision decision = Autopilot.decide(groupView, goal);
         Step step = decision.step();

@@ -110,6 +110,24 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
                 || (near && (voter || replica.state().equals("replicate")));
     }
 
+    /**
+     * Lets only these nodes vote, if each has a replica that can. An application's group whose
+     * voters are those of the store loses its majority only with the store, which recovers it.
+     */
+    GroupView following(List<String> nodes) {
+        boolean allCan = nodes.stream()
+                .allMatch(node -> replicaInfos.stream()
+                        .anyMatch(
+                                each -> each.node().equals(node) && each.mayVote() && each.caughtUp() && each.stays()));
+        if (nodes.size() < 3 || !allCan) {
+            return this;
+        }
+        List<ReplicaInfo> limited = replicaInfos.stream()
+                .map(each -> nodes.contains(each.node()) ? each : each.withoutVote())
+                .toList();
+        return new GroupView(leader, limited, 0, wanted);
+    }
+
     /** Returns whether a replica that is present waits to be relieved. */
     public boolean isAnyLeaving() {
         return replicaInfos.stream().anyMatch(each -> each.tenure().leaves() && !each.isAbsent());

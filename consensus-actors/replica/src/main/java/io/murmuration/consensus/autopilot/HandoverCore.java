@@ -9,6 +9,8 @@ import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -95,8 +97,12 @@ public final class HandoverCore {
             return false;
         }
 
-        /** Leaves in the store those groups that no other node has, then calls {@code then}. */
-        default void parkGroups(Runnable then) {
+        /**
+         * Gives the store the logs of groups, and calls {@code then} once it has them.
+         *
+         * @param relieved the groups that need no log of this node
+         */
+        default void parkGroups(Set<String> relieved, Runnable then) {
             then.run();
         }
     }
@@ -125,6 +131,7 @@ public final class HandoverCore {
     private boolean awaited;
     private boolean hasToldOfStart;
     private int groups;
+    private final Set<String> relievedGroups = new TreeSet<>();
 
     /**
      * Creates a handover that has not begun.
@@ -196,7 +203,7 @@ public final class HandoverCore {
         List<Replica> others = replicas.others();
         groups = others.size();
         if (groups == 0) {
-            replicas.parkGroups(() -> end(Outcome.OUT));
+            replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
         }
         others.forEach(each -> new Wait(replicas, each, false, now).look());
     }
@@ -299,6 +306,9 @@ public final class HandoverCore {
                 node.notRelieved(replica.group(), departure.why());
             }
             if (!isStore) {
+                if (departure.isRemoved()) {
+                    relievedGroups.add(replica.group());
+                }
                 leftGroup();
             } else if (goal.isTransient() && departure.isRemoved()) {
                 replicas.releaseStore();
@@ -324,7 +334,7 @@ public final class HandoverCore {
 
         private void leftGroup() {
             if (--groups == 0) {
-                replicas.parkGroups(() -> end(Outcome.OUT));
+                replicas.parkGroups(relievedGroups, () -> end(Outcome.OUT));
             }
         }
     }

@@ -64,6 +64,10 @@ public record ReplicaInfo(
         }
     }
 
+    ReplicaInfo withoutVote() {
+        return new ReplicaInfo(replica, node, zone, voter, false, caughtUp, absentNanos, tenure);
+    }
+
     /** Returns whether it is present, and does not leave. */
     boolean stays() {
         return !isAbsent() && !tenure.leaves();

@@ -103,6 +103,6 @@ final class Handover implements HandoverCore.Node {
 
     @Override
     public void lastOf(String group) {
-        process.log(Level.INFO, "no other instance runs this group, so it is parked in the store: group=" + group);
+        process.log(Level.INFO, "no other instance has taken this group over: group=" + group);
     }
 }

@@ -67,7 +67,7 @@ final class SiteCommand extends TxnCommand {
                 Bytes.wrap(Arrays.copyOf(range.from().toArray(), site)).concat(TxnValidation.RESERVED.from()));
     }
 
-    static boolean isWithin(Bytes prefix, KeyRange range) {
+    private static boolean isWithin(Bytes prefix, KeyRange range) {
         Bytes to = range.to();
         return range.from().startsWith(prefix)
                 && to != null

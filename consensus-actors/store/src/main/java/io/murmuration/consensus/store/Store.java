@@ -345,9 +345,7 @@ public final class Store implements StateMachine, History {
     @Override
     public boolean keepsGroup(ByteBuffer command) {
         try {
-            // Only the node that takes a group out deletes keys.
-            return read(command) instanceof ParkCommand park
-                    && park.txn.then().stream().allMatch(Op.Put.class::isInstance);
+            return read(command) instanceof ParkCommand;
         } catch (CoordinationException unreadable) {
             return false;
         }

@@ -101,7 +101,7 @@ final class TxnValidation {
         Input.check(!(op instanceof Op.Delete delete) || delete.range().isSingle(), "a recipe deletes a range of keys");
     }
 
-    static void checkForm(Txn txn) {
+    private static void checkForm(Txn txn) {
         checkCount(txn.guards().size(), Limits.GUARDS, "guards");
         for (int i = 0; i < txn.guards().size(); i++) {
             Compare guard = txn.guards().get(i);

@@ -16,7 +16,7 @@ class ParkCommandTest {
 
     private static final Op KEY = Stores.put("/_groups/memo", 32);
     private static final Op PART = Stores.put("/_groups/memo#0", 10_000);
-    private static final Op NO_PARTS = Stores.deletePrefix("/_groups/memo#");
+    private static final Op NO_PARTS = Stores.delete("/_groups/memo#0");
 
     private final Store store = Stores.fresh();
 
@@ -40,6 +40,7 @@ class ParkCommandTest {
                 .isEqualTo(Reason.QUOTA);
         assertThat(succeeds(KEY)).isTrue();
         assertThat(succeeds(NO_PARTS, KEY)).isTrue();
+        assertThat(Stores.keys(store)).doesNotContain("/_groups/memo#0");
     }
 
     @Test
@@ -61,9 +62,10 @@ class ParkCommandTest {
     }
 
     @Test
-    void aClusterThatTakesNoCommandsYetLetsNoNodeTakeAGroupOut() {
+    void aClusterThatTakesNoOtherCommandsYetParksAGroup() {
         assertThat(store.levelOf(ByteBuffer.wrap(command(KEY)))).isEqualTo(FeatureLevel.PARKED_GROUPS);
         assertThat(store.keepsGroup(ByteBuffer.wrap(command(KEY, PART)))).isTrue();
-        assertThat(store.keepsGroup(ByteBuffer.wrap(command(NO_PARTS, KEY)))).isFalse();
+        assertThat(store.keepsGroup(ByteBuffer.wrap(StoreCodec.encode(Txn.of(Stores.put("k", 1))))))
+                .isFalse();
     }
 }

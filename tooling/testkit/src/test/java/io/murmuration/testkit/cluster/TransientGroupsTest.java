@@ -2,11 +2,15 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.ActorSystem;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Replicated;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.nio.file.Path;
@@ -171,6 +175,141 @@ class TransientGroupsTest {
             platform.pass(Duration.ofMillis(afterMillis));
 
             assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("kept");
+        }
+    }
+
+    private static List<String> votersOfGroup(Platform platform, Instance at) {
+        return platform.await(at.coordination.stats()).replicas().stream()
+                .map(replica -> replica.status())
+                .filter(status -> status.group().equals("memo"))
+                .flatMap(status -> status.replicas().stream())
+                .filter(each -> !each.role().equals("learner"))
+                .map(each -> each.address().node())
+                .sorted()
+                .toList();
+    }
+
+    private static List<Instance> threeVoters(Platform platform) {
+        startAndWrite(platform);
+        platform.start(2).forEach(each -> each.coordination.run(Memo.REPLICATED));
+        List<Instance> three = List.copyOf(platform.running);
+        platform.await("three vote", () -> votersOfGroup(platform, three.get(0)).size() == 3);
+        write(platform, three.get(1), "of three");
+        platform.pass(A_WHILE);
+        return three;
+    }
+
+    private static long partsInStore(Platform platform, Instance at) {
+        Op.Range parts = Op.Range.of(KeyRange.prefix(Bytes.of("/_groups/memo#")));
+        return platform.await(at.coordination.kv().find(parts, ReadMode.LINEARIZABLE))
+                .count();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aRolloutKeepsAGroupThatMostOfItsVotersHaveNotRunSinceACrash(int running) {
+        try (Platform platform = platform()) {
+            List<Instance> three = threeVoters(platform);
+            platform.crash(three);
+            List<Instance> returned = three.stream().map(platform::restart).toList();
+            returned.forEach(each -> platform.await(each.joined));
+            Instance next = platform.start(1).get(0);
+            next.coordination.run(Memo.REPLICATED);
+            returned.subList(0, running).forEach(each -> each.coordination.run(Memo.REPLICATED));
+
+            returned.subList(running, running == 0 ? 3 : 2).forEach(each -> platform.stop(List.of(each)));
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            assertThat(read(platform, next)).isEqualTo("of three");
+            platform.pass(A_WHILE);
+            assertThat(partsInStore(platform, next)).isZero();
+        }
+    }
+
+    @Test
+    void aVoterThatWasCutOffWhileItsGroupWasParkedFollowsTheNextLeader() {
+        try (Platform platform = platform()) {
+            List<Instance> three = threeVoters(platform);
+            Instance next = platform.start(2).get(0);
+            platform.cutOff(three.subList(0, 1), true);
+            platform.pass(A_WHILE.multipliedBy(4));
+            write(platform, three.get(1), "of two");
+            platform.crash(three.subList(1, 3));
+            three.subList(1, 3).forEach(platform::restart);
+            platform.pass(Duration.ofSeconds(60));
+            assertThat(read(platform, next)).isEqualTo("of two");
+            write(platform, next, "later");
+
+            platform.cutOff(three.subList(0, 1), false);
+            platform.pass(Duration.ofSeconds(60));
+            platform.stop(List.of(next));
+
+            assertThat(read(platform, three.get(0))).isEqualTo("later");
+        }
+    }
+
+    @Test
+    void theVotersOfAGroupBecomeThoseOfTheStore() {
+        try (Platform platform = platform()) {
+            platform.start(1);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            List<Instance> spares = platform.start(2);
+            write(platform, spares.get(0), "kept");
+            spares.get(1).coordination.run(Memo.REPLICATED);
+            Instance first = platform.running.get(0);
+            first.coordination.run(Memo.REPLICATED);
+            platform.await(
+                    "three vote in the group",
+                    () -> votersOfGroup(platform, first).size() == 3);
+
+            platform.running.forEach(each -> each.coordination.run(Memo.REPLICATED));
+            platform.pass(A_WHILE.multipliedBy(6));
+            platform.crash(spares);
+
+            assertThat(read(platform, first)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void anInstanceThatCannotParkItsGroupKeepsItsFiles() {
+        try (Platform platform = platform()) {
+            String small = "murmuration.consensus.store.quota = 1 MiB";
+            Instance first = platform.start(1, small).get(0);
+            write(platform, first, "x".repeat(900_000));
+            platform.await(first.coordination.kv().put("large", "x".repeat(500_000)));
+            Instance next = platform.start(1, small).get(0);
+
+            platform.stop(List.of(first));
+            assertThat(partsInStore(platform, next)).isZero();
+            platform.await(platform.restart(first, small).joined);
+            platform.await(next.coordination.kv().delete("large"));
+            platform.pass(Duration.ofSeconds(40));
+
+            assertThat(read(platform, platform.running.get(1))).hasSize(900_000);
+        }
+    }
+
+    /** The leader promotes the successor, and its node stops in the midst of that change. */
+    @Test
+    void aSuccessorThatRunsTheGroupJustAsItsVoterGivesUpKeepsIt() {
+        try (Platform platform = platform()) {
+            Instance old = startAndWrite(platform);
+            for (int millis = 21_000; millis < 23_000; millis += 130) {
+                Instance next = platform.start(1).get(0);
+                write(platform, old, "before " + millis);
+                ActorSystem<?> system = next.process.system();
+                system.scheduler()
+                        .scheduleOnce(
+                                Duration.ofMillis(millis),
+                                () -> next.coordination.run(Memo.REPLICATED),
+                                system.executionContext());
+                platform.stop(List.of(old));
+                platform.pass(A_WHILE.multipliedBy(2));
+
+                assertThat(read(platform, next)).isEqualTo("before " + millis);
+                old = next;
+            }
         }
     }
 

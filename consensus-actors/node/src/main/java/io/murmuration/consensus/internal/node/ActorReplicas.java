@@ -14,6 +14,7 @@ import io.murmuration.consensus.store.StoreCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -98,8 +99,8 @@ record ActorReplicas(
     }
 
     @Override
-    public void parkGroups(Runnable then) {
-        hosts.groups.parkAll(then);
+    public void parkGroups(Set<String> relieved, Runnable then) {
+        hosts.groups.parkAll(relieved, then);
     }
 
     @Override

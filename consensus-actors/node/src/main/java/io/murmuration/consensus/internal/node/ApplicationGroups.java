@@ -4,16 +4,22 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.SegmentedLog;
+import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.transport.Aside;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the groups of applications on a {@link ReplicaHost}, and keeps the state of those that do
- * not run: it is in the node's backups, and a transient node {@linkplain ParkedGroup parks} what no
- * other node has. Only the node's actor uses it.
+ * not run: it is in the node's backups, and a transient node {@linkplain Parking gives} the store the
+ * logs that would end with it. Only the node's actor uses it.
  */
 final class ApplicationGroups {
 
@@ -47,10 +53,15 @@ final class ApplicationGroups {
     private static final Duration SOON = Duration.ofMillis(20);
     private static final Duration ANSWER = Duration.ofSeconds(5);
 
+    /** A group whose leader needs longer to answer only gets a log that it has no use for. */
+    private static final Duration LEADER = Duration.ofSeconds(1);
+
     /** The application has this long to run a group whose log a transient node has. */
     private static final Duration UNUSED = Duration.ofSeconds(30);
 
+    private static final int LOOKS_UNTIL_GIVEN = 5;
     private static final int LOOKS_UNTIL_TOLD = 20;
+    private static final int LOOKS_UNTIL_TIDIED = 60;
 
     private final ReplicaHost host;
     private final ActorContext<CoordinationActor.Command> context;
@@ -68,7 +79,7 @@ final class ApplicationGroups {
     /** The groups whose log another thread uses. */
     private final Set<String> open = new TreeSet<>();
 
-    /** The groups for which the store may still get a command that parks them. */
+    /** The groups for which the store may still get a command that gives their log. */
     private final Set<String> unsure = new TreeSet<>();
 
     /** Groups that could not be started yet, each with the reasons that were logged. */
@@ -114,12 +125,10 @@ final class ApplicationGroups {
             after(PAUSE, () -> run(replicated));
             return;
         }
-        Kv kv = kv();
-        long self = host.replicaId();
-        GroupBootstrap.decide(kv.client(), name, self)
-                .thenCompose(founding -> ParkedGroup.read(kv, name)
-                        .thenComposeAsync(this::takeIfParked, actor)
-                        .thenComposeAsync(parked -> start(replicated, founding, parked), actor))
+        GroupBootstrap.decide(kv().client(), name, host.replicaId())
+                .thenComposeAsync(
+                        founding -> inStore(name).thenComposeAsync(found -> start(replicated, founding, found), actor),
+                        actor)
                 .whenCompleteAsync(
                         (done, failure) -> {
                             busy.remove(name);
@@ -142,51 +151,47 @@ final class ApplicationGroups {
         after(PAUSE, () -> run(replicated));
     }
 
-    private CompletionStage<ParkedGroup> takeIfParked(ParkedGroup found) {
-        if (!found.isParked()) {
-            return unsure.contains(found.name())
-                    ? found.clear(kv()).thenApply(revision -> found)
-                    : CompletableFuture.completedStage(found);
-        }
-        return found.taker() != host.replicaId() && host.isLocated(found.taker())
-                ? CompletableFuture.failedStage(new IllegalStateException("another node takes it from the store"))
-                : found.take(kv(), host.replicaId());
+    private CompletionStage<ParkedGroup> inStore(String name) {
+        return ParkedGroup.read(kv(), name, host.clusterId());
     }
 
-    private CompletionStage<Boolean> start(Replicated<?, ?> replicated, GroupBootstrap founding, ParkedGroup parked) {
-        String name = replicated.name();
-        unsure.remove(name);
-        if (!parked.isParked()) {
-            return launch(replicated, founding, parked);
+    private CompletionStage<Boolean> start(Replicated<?, ?> replicated, GroupBootstrap founding, ParkedGroup found) {
+        CompletionStage<ParkedGroup> settled = CompletableFuture.completedStage(found);
+        if (found.parking().isParked()) {
+            settled = take(found);
+        } else if (unsure.contains(found.name()) && found.revision() != 0) {
+            // The command that is still under way fails after this one.
+            settled = found.set(kv(), found.parking());
         }
+        return settled.thenComposeAsync(now -> launch(replicated, founding, now.parking()), actor);
+    }
+
+    private CompletionStage<ParkedGroup> take(ParkedGroup found) {
         Kv kv = kv();
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
-        return parked.state(kv)
-                .thenComposeAsync(state -> withLog(name, () -> logs.continueFrom(state, cluster, self)), actor)
-                .thenCompose(created -> parked.clear(kv))
-                .thenComposeAsync(
-                        revision -> {
-                            LOG.info("group continues from its state in the store: group={}", name);
-                            return launch(replicated, founding, null);
-                        },
-                        actor);
+        return found.state(kv)
+                .thenComposeAsync(state -> withLog(found.name(), () -> logs.continueFrom(state, cluster, self)), actor)
+                .thenCompose(replica -> found.set(kv, found.parking().takenBy(replica)))
+                .thenApply(taken -> {
+                    LOG.info("group continues from its state in the store: group={}", found.name());
+                    return taken;
+                });
     }
 
-    /** @param parked null if the log was just created from the state in the store */
-    private CompletionStage<Boolean> launch(
-            Replicated<?, ?> replicated, GroupBootstrap founding, @Nullable ParkedGroup parked) {
+    private CompletionStage<Boolean> launch(Replicated<?, ?> replicated, GroupBootstrap founding, Parking parking) {
         String name = replicated.name();
+        unsure.remove(name);
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
-        return withLog(name, () -> open(replicated, founding, parked, cluster, self))
+        return withLog(name, () -> open(replicated, founding, parking, cluster, self))
                 .handle((opened, failure) -> {
                     if (opened == null && host.isRunning()) {
                         publish.accept(new CoordinationEvent.Stopped("group '" + name
                                 + "' cannot run on this node: "
                                 + GroupClient.causeOf(failure).getMessage()));
                     } else if (opened != null) {
-                        onOpened(replicated, founding, opened);
+                        onOpened(replicated, founding, opened, parking.term());
                     }
                     return opened != null;
                 });
@@ -215,19 +220,16 @@ final class ApplicationGroups {
 
     /** Opens or creates the log of a group; on any thread. */
     private ReplicaHost.Opened open(
-            Replicated<?, ?> replicated,
-            GroupBootstrap founding,
-            @Nullable ParkedGroup parked,
-            long cluster,
-            ReplicaAddress self) {
+            Replicated<?, ?> replicated, GroupBootstrap founding, Parking parking, long cluster, ReplicaAddress self) {
         String name = replicated.name();
         try {
-            if (parked != null && parked.term() > 0) {
-                logs.setAsideIfOutdated(parked);
+            boolean hasParking = parking.term() > 0 || parking.parts() > 0;
+            if (hasParking) {
+                logs.setAsideIfRetired(name, parking);
             }
-            boolean begins = parked == null || !logs.exists(name);
-            // The first founder has no part in a group that was parked.
-            GroupBootstrap first = parked == null || parked.term() > 0 ? new GroupBootstrap(0, true) : founding;
+            boolean begins = !logs.exists(name);
+            // The first founder has no special part in a group of which the store has had a log.
+            GroupBootstrap first = hasParking ? new GroupBootstrap(0, true) : founding;
             return new ReplicaHost.Opened(name, replicated, logs.host(name, cluster, self, first), begins);
         } catch (DamagedLogException damaged) {
             String why = setAside(name, String.valueOf(damaged.getMessage()));
@@ -243,7 +245,7 @@ final class ApplicationGroups {
         return why;
     }
 
-    private void onOpened(Replicated<?, ?> replicated, GroupBootstrap founding, ReplicaHost.Opened opened) {
+    private void onOpened(Replicated<?, ?> replicated, GroupBootstrap founding, ReplicaHost.Opened opened, long term) {
         if (!mayStart()) {
             opened.log().close();
             return;
@@ -253,36 +255,75 @@ final class ApplicationGroups {
             GroupBootstrap.begun(kv().client(), opened.group(), host.replicaId())
                     .whenComplete((done, failure) -> LOG.debug("group bootstrapped: group={}", opened.group()));
         }
-        watch(Objects.requireNonNull(host.hosted(opened.group())), 0);
+        watch(Objects.requireNonNull(host.hosted(opened.group())), term, 0);
     }
 
-    /** Starts a replica without a leader anew if its group was parked, and else says why. */
-    private void watch(HostedReplica each, int looks) {
+    /**
+     * Looks at a replica every second.
+     *
+     * @param term of {@link Parking} when the replica started
+     * @param looks for which it has had no leader; negative for those with one
+     */
+    private void watch(HostedReplica each, long term, int looks) {
         after(PAUSE, () -> {
             if (!mayStart() || !each.equals(host.hosted(each.name))) {
                 return;
             }
-            if (each.hearsLeader()) {
-                watch(each, 0);
+            if (!each.hearsLeader()) {
+                inStore(each.name)
+                        .whenCompleteAsync(
+                                (found, failure) -> leaderless(each, term, Math.max(0, looks), found), actor);
                 return;
             }
-            ParkedGroup.read(kv(), each.name).whenCompleteAsync((found, failure) -> looked(each, looks, found), actor);
+            if (looks >= 0 && host.isTransient()) {
+                ReplicaSet voters = each.configuration.voters();
+                inStore(each.name).thenAcceptAsync(found -> tidy(found, voters), actor);
+            }
+            watch(each, term, (Math.min(0, looks) - 1) % LOOKS_UNTIL_TIDIED);
         });
     }
 
-    private void looked(HostedReplica each, int looks, @Nullable ParkedGroup found) {
-        if (found != null && found.isParked() && mayStart()) {
-            stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
+    /** Frees the room of the logs that a group with a leader has no use for. */
+    private void tidy(ParkedGroup found, ReplicaSet voters) {
+        Kv kv = kv();
+        Parking parking = found.parking();
+        if (parking.parts() > 0 && !parking.isParked() && parking.countGiven(voters) == 0) {
+            found.set(kv, parking.withoutLogs()).thenCompose(next -> next.tidy(kv));
+        } else if (found.revision() != 0) {
+            found.tidy(kv);
+        }
+    }
+
+    /** @param found null if the store does not answer either */
+    private void leaderless(HostedReplica each, long term, int looks, @Nullable ParkedGroup found) {
+        if (found == null || !mayStart()) {
+            watch(each, term, looks);
             return;
         }
-        if (found != null && looks == LOOKS_UNTIL_TOLD) {
-            LOG.error(
-                    "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"
-                            + " have its log; if they are gone for good, restore a backup that has the group, or use"
-                            + " another name\"",
-                    each.name);
+        Parking parking = found.parking();
+        Runnable restart = () -> run(Objects.requireNonNull(each.replicated));
+        boolean isAwaited = parking.parts() > 0
+                && (parking.best().hasVoter(each.replica) || each.configuration.isVoter(each.replica));
+        if (parking.isParked() || parking.term() != term) {
+            stop(each).thenRun(restart);
+        } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && busy.add(each.name)) {
+            stop(each)
+                    .thenCompose(stopped -> read(each.name))
+                    .thenCompose(state -> give(state, contentOf(state)))
+                    .thenRun(() -> {
+                        busy.remove(each.name);
+                        restart.run();
+                    });
+        } else {
+            if (looks == LOOKS_UNTIL_TOLD) {
+                LOG.error(
+                        "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"
+                                + " have its log; if most of its voters are gone for good, restore a backup that has the"
+                                + " group, or use another name\"",
+                        each.name);
+            }
+            watch(each, term, looks + 1);
         }
-        watch(each, found == null ? looks : looks + 1);
     }
 
     private CompletionStage<Boolean> stop(HostedReplica each) {
@@ -304,16 +345,20 @@ final class ApplicationGroups {
      * @param last whether the replicas acknowledge nothing more, and may be stopped
      */
     CompletionStage<List<State>> states(boolean last) {
-        Set<String> names = new TreeSet<>(logs.directory().groups());
-        names.remove(Coordination.STORE);
         CompletionStage<List<State>> all = CompletableFuture.completedStage(new ArrayList<>());
-        for (String name : names) {
+        for (String name : withLogs()) {
             all = all.thenCombine(state(name, last), (states, next) -> {
                 states.add(next);
                 return states;
             });
         }
         return all.thenApplyAsync(states -> states, actor);
+    }
+
+    private Set<String> withLogs() {
+        Set<String> names = new TreeSet<>(logs.directory().groups());
+        names.remove(Coordination.STORE);
+        return names;
     }
 
     private CompletionStage<State> state(String name, boolean last) {
@@ -328,7 +373,9 @@ final class ApplicationGroups {
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         each.actor.tell(new RaftActor.Freeze(frozen, seals));
         after(ANSWER, () -> frozen.cancel(false));
-        return frozen.thenApply(state -> new State(name, state, seals, true))
+        List<ReplicaSet> voters = List.of(each.configuration.voters());
+        return frozen.thenApply(state -> new State(
+                        name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), true))
                 .exceptionallyComposeAsync(
                         notNow -> last
                                 ? stop(each).thenCompose(stopped -> read(name))
@@ -348,88 +395,130 @@ final class ApplicationGroups {
                         actor);
     }
 
-    /** Parks the groups that would end with this node, and then calls {@code then}. */
-    void parkAll(Runnable then) {
-        end().thenCompose(idle -> states(true))
-                .thenCompose(states -> CompletableFuture.allOf(states.stream()
-                        .map(each -> park(each).toCompletableFuture())
+    /** Stops the replica of a group, and completes in the actor with all that it has. */
+    private CompletionStage<State> lastState(String name) {
+        HostedReplica each = host.hosted(name);
+        return each == null || each.isOnlyVoter()
+                ? state(name, true).thenApplyAsync(state -> state, actor)
+                : stop(each).thenCompose(stopped -> read(name));
+    }
+
+    /**
+     * Gives the store the logs that would end with this node, and then calls {@code then}. It tries
+     * for as long as the node runs.
+     *
+     * @param relieved the groups that have removed the replica of this node
+     */
+    void parkAll(Set<String> relieved, Runnable then) {
+        end().thenCompose(idle -> CompletableFuture.allOf(withLogs().stream()
+                        .filter(name -> !relieved.contains(name))
+                        .map(name -> needed(name)
+                                .thenCompose(state -> giveUntilDone(state, contentOf(state)))
+                                .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)))
                 .whenCompleteAsync(
                         (done, failure) -> {
-                            if (failure != null) {
-                                LOG.error("groups may end with this node", failure);
+                            if (failure == null) {
+                                then.run();
+                            } else {
+                                LOG.error("groups may end with the files of this node", failure);
                             }
-                            then.run();
                         },
                         actor);
     }
 
-    /** Parks those logs in the directory that the application does not run, so that others can. */
-    void parkUnusedLater() {
-        for (String name : logs.directory().groups()) {
-            if (!name.equals(Coordination.STORE)) {
-                parkIfUnused(name);
+    private CompletionStage<Boolean> giveUntilDone(State state, byte[] content) {
+        return give(state, content).thenCompose(isDone -> {
+            CompletableFuture<Boolean> later = new CompletableFuture<>();
+            if (!isDone && host.isRunning()) {
+                after(PAUSE, () -> giveUntilDone(state, content).thenAccept(later::complete));
             }
-        }
+            return isDone ? CompletableFuture.completedStage(true) : later;
+        });
+    }
+
+    /** Gives the store the logs that the application does not run, so that other nodes can. */
+    void parkUnusedLater() {
+        withLogs().forEach(this::parkIfUnused);
     }
 
     private void parkIfUnused(String name) {
         after(UNUSED, () -> {
             if (mayStart() && !wanted.containsKey(name) && busy.add(name)) {
-                state(name, false).thenCompose(this::park).thenAccept(isDone -> {
-                    busy.remove(name);
-                    if (!isDone) {
-                        parkIfUnused(name);
-                    }
-                });
+                needed(name)
+                        .thenCompose(state ->
+                                give(state, contentOf(state)).thenApply(isDone -> isDone && state.frozen() != null))
+                        .thenAccept(isDone -> {
+                            busy.remove(name);
+                            if (!isDone) {
+                                parkIfUnused(name);
+                            }
+                        });
             }
         });
+    }
+
+    /** Returns the last state, but none of a log without which its group has a leader. */
+    private CompletionStage<State> needed(String name) {
+        if (host.hosted(name) != null) {
+            return lastState(name);
+        }
+        return new GroupAdmin(host.calls(name).within(LEADER))
+                .status(GroupCalls.LEADER)
+                .handleAsync((status, failure) -> status != null && status.quorum(), actor)
+                .thenCompose(isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name));
+    }
+
+    private static byte[] contentOf(State state) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        FrozenGroup frozen = state.frozen();
+        if (frozen != null) {
+            frozen.content().writeTo((part, length) -> out.write(part, 0, length));
+        }
+        return out.toByteArray();
     }
 
     /** Completes in the actor, with false after a failure. */
-    private CompletionStage<Boolean> park(State state) {
-        FrozenGroup frozen = state.frozen();
-        if (frozen == null || !state.isAlone()) {
+    private CompletionStage<Boolean> give(State state, byte[] content) {
+        String name = state.group();
+        if (state.log().replica() == 0) {
             return CompletableFuture.completedStage(true);
         }
-        Kv kv = kv().within(ANSWER.multipliedBy(2));
-        return ParkedGroup.read(kv, state.group())
-                .thenComposeAsync(
-                        found -> found.outdates(frozen.term())
-                                ? CompletableFuture.completedStage(0L)
-                                : park(kv, found, frozen),
-                        actor)
-                .handleAsync(
-                        (revision, failure) -> {
-                            if (failure != null) {
-                                notParked(state.group(), GroupClient.causeOf(failure));
-                            }
-                            return failure == null;
-                        },
-                        actor);
+        Kv kv = kv();
+        unsure.add(name);
+        return inStore(name)
+                .thenCompose(found -> !found.parking().lacks(state.log())
+                        ? CompletableFuture.completedStage(true)
+                        : found.give(kv, state.log(), content).thenApply(ApplicationGroups::given))
+                .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
+                .thenApplyAsync(isDone -> isDone, actor);
     }
 
-    private CompletionStage<Long> park(Kv kv, ParkedGroup found, FrozenGroup state) {
-        unsure.add(state.group());
-        return found.write(kv, state).thenCompose(written -> written.park(kv)).whenComplete((revision, failure) -> {
-            if (failure == null) {
-                LOG.info("group parked in the store, until a node runs it: group={}", state.group());
-            } else {
-                // If this fails too, the next start of the group deletes the parts.
-                found.clear(kv);
-            }
-        });
-    }
-
-    private void notParked(String name, Throwable cause) {
-        if (!ended) {
-            LOG.warn("group not parked in the store, will retry: group={} reason={}", name, cause.toString());
-            return;
+    private static boolean given(ParkedGroup now) {
+        if (now.parking().isParked()) {
+            LOG.info("group parked in the store, until a node runs it: group={}", now.name());
+        } else {
+            LOG.info("the store keeps this log until most voters have given theirs: group={}", now.name());
         }
-        LOG.error(
-                "the store has not taken the state of this group, which ends with this node: group={} reason={}",
-                name,
-                cause.toString());
+        return true;
+    }
+
+    private CompletionStage<Boolean> notGiven(String name, Throwable cause) {
+        if (!(cause instanceof CoordinationException refused)) {
+            LOG.info("log not given to the store yet, will retry: group={} reason={}", name, cause.toString());
+            return CompletableFuture.completedStage(false);
+        }
+        if (loggedReasons.add(name + " given " + refused.reason())) {
+            LOG.error(
+                    "the store has not taken the log of this group, which may end with the files of this node; will"
+                            + " retry: group={} reason={}",
+                    name,
+                    refused.getMessage());
+        }
+        Kv kv = kv();
+        return refused.reason() == Reason.QUOTA
+                ? inStore(name).thenCompose(found -> found.tidy(kv)).handle((tidied, failure) -> false)
+                : CompletableFuture.completedStage(false);
     }
 
     private CompletionStage<Boolean> when(BooleanSupplier condition) {

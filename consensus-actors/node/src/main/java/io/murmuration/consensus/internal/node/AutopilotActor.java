@@ -22,6 +22,7 @@ import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
             long clusterId,
             ReplicaAddress self,
             ActorRef<RaftActor.Command> replica,
+            Supplier<List<String>> votersOfStore,
             Consumer<CoordinationEvent.Autopilot> events) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AutopilotActor.class);
@@ -115,6 +117,11 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
     public Fleet fleet() {
         fleet = fleet.next(view());
         return fleet;
+    }
+
+    @Override
+    public List<String> votersOfStore() {
+        return isStore ? List.of() : parts.votersOfStore().get();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
@@ -100,7 +101,8 @@ public final class BackupCollector {
                     }
                     CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
                     // The actor of the replica runs this, so it reads the state that is frozen.
-                    CompletionStage<Known> store = frozen.thenApply(first -> Known.in(first, state.get()));
+                    CompletionStage<Known> store =
+                            frozen.thenApply(first -> Known.in(first, state.get(), place.clusterId()));
                     replica.actor.tell(new RaftActor.Freeze(frozen, freeze.last()));
                     return store.thenCombine(
                             host.groups.states(freeze.last()), (known, states) -> backup(freeze, place, known, states));
@@ -115,18 +117,18 @@ public final class BackupCollector {
     }
 
     /** The store, with what it says about the groups of applications. */
-    private record Known(FrozenGroup store, List<String> founded, Map<String, ParkedGroup> parked) {
+    private record Known(FrozenGroup store, List<String> founded, Map<String, Parking> parked) {
 
-        static Known in(FrozenGroup frozen, Store store) {
+        static Known in(FrozenGroup frozen, Store store, long cluster) {
             Bytes founders = GroupBootstrap.founders();
             List<String> founded = find(store, KeyRange.prefix(founders)).stream()
                     .map(entry -> entry.key().toArray())
                     .map(key -> new String(key, founders.size(), key.length - founders.size(), StandardCharsets.UTF_8))
                     .toList();
-            Map<String, ParkedGroup> parked = new TreeMap<>();
+            Map<String, Parking> parked = new TreeMap<>();
             for (String group : founded) {
-                Bytes key = Bytes.of(ParkedGroup.KEYS + group);
-                find(store, KeyRange.single(key)).forEach(entry -> parked.put(group, ParkedGroup.of(entry)));
+                find(store, KeyRange.single(ParkedGroup.key(group)))
+                        .forEach(entry -> parked.put(group, ParkedGroup.of(entry, cluster)));
             }
             return new Known(frozen, founded, parked);
         }
@@ -143,8 +145,8 @@ public final class BackupCollector {
         Set<String> outdated = new TreeSet<>();
         for (State each : states) {
             FrozenGroup frozen = each.frozen();
-            ParkedGroup parked = known.parked().get(each.group());
-            if (frozen != null && (parked == null || !parked.outdates(frozen.term()))) {
+            if (frozen != null
+                    && !known.parked().getOrDefault(each.group(), Parking.NONE).replaces(each.log())) {
                 groups.add(frozen);
                 missing.remove(each.group());
                 if (!each.isCurrent()) {
@@ -152,7 +154,8 @@ public final class BackupCollector {
                 }
             }
         }
-        known.parked().values().stream().filter(ParkedGroup::isParked).forEach(each -> missing.remove(each.name()));
+        missing.removeIf(
+                group -> known.parked().getOrDefault(group, Parking.NONE).isParked());
         if (freeze.last() && !missing.isEmpty()) {
             LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
         }

@@ -4,6 +4,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.InitialSnapshot;
@@ -18,9 +19,11 @@ import io.murmuration.consensus.raft.ConfigChanger;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
+import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and creates the logs of one node's groups. */
@@ -32,13 +35,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * What a node has of an application's group.
      *
      * @param frozen null if it has no state
-     * @param isAlone whether no other replica can continue the group
      * @param isCurrent false for a log that takes no part, while other voters may have gone on
      */
-    record State(String group, @Nullable FrozenGroup frozen, boolean isAlone, boolean isCurrent) {
+    record State(String group, @Nullable FrozenGroup frozen, Parking.Log log, boolean isCurrent) {
 
         static State none(String group) {
-            return new State(group, null, false, true);
+            return new State(group, null, Parking.Log.NONE, true);
         }
     }
 
@@ -117,29 +119,34 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         try (SegmentedLog log = open(group, identity)) {
             SnapshotMeta snapshot = log.snapshot();
             if (snapshot == null) {
-                return State.none(group);
+                return new State(group, null, endOf(log, List.of()), true);
             }
             GroupImage image = new GroupImage(log.snapshots().open(snapshot).chunks());
-            Configuration voters = snapshot.configuration();
-            boolean isAlone = isOnlyVoter(voters, identity.replicaId());
+            Configuration last = snapshot.configuration();
+            Configuration committed = last;
             for (long next = snapshot.index() + 1; next <= log.lastIndex(); ) {
                 for (Entry entry : log.entries(next, log.lastIndex() + 1, PART_BYTES)) {
                     image.add(entry);
-                    voters = after(voters, entry);
-                    // Until their removal is committed, other voters may go on.
-                    isAlone = isOnlyVoter(voters, identity.replicaId())
-                            && (isAlone || next <= log.hardState().commit());
-                    next++;
+                    // A leader proposes a change only when the one before it is committed.
+                    committed = entry.type() == EntryType.CONFIGURATION ? last : committed;
+                    last = after(last, entry);
+                    committed = next++ <= log.hardState().commit() ? last : committed;
                 }
             }
-            long term = log.term(log.lastIndex());
-            FrozenGroup frozen = new FrozenGroup(group, snapshot.index(), term, image.version(), image.content());
-            return new State(group, frozen, isAlone, isAlone);
+            List<ReplicaSet> voters = Stream.of(
+                            last.voters(), last.outgoing(), committed.voters(), committed.outgoing())
+                    .filter(each -> !each.isEmpty())
+                    .distinct()
+                    .toList();
+            Parking.Log end = endOf(log, voters);
+            FrozenGroup frozen = new FrozenGroup(group, snapshot.index(), end.term(), image.version(), image.content());
+            return new State(group, frozen, end, voters.equals(List.of(ReplicaSet.of(identity.replicaId()))));
         }
     }
 
-    private static boolean isOnlyVoter(Configuration of, long replica) {
-        return !of.isJoint() && of.voters().size() == 1 && of.isVoter(replica);
+    private static Parking.Log endOf(SegmentedLog log, List<ReplicaSet> voters) {
+        long index = log.lastIndex();
+        return new Parking.Log(log.recovery().identity().replicaId(), index == 0 ? 0 : log.term(index), index, voters);
     }
 
     private static Configuration after(Configuration before, Entry entry) {
@@ -152,13 +159,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    /** Sets the log of a group aside if the group has gone on without it. */
-    void setAsideIfOutdated(ParkedGroup parked) {
-        String group = parked.name();
+    /** Sets the log of a group aside if it was given to the store, or is outdated. */
+    void setAsideIfRetired(String group, Parking parking) {
         if (exists(group)) {
             boolean isOutdated;
             try (SegmentedLog log = open(group, SegmentedLog.identity(directory.logDisk(group)))) {
-                isOutdated = log.lastIndex() > 0 && parked.outdates(log.term(log.lastIndex()));
+                isOutdated = parking.retires(endOf(log, List.of()));
             }
             if (isOutdated) {
                 directory.setGroupAside(group);

@@ -84,6 +84,14 @@ final class HostedReplica {
         return !unheard && leader != null && leader.leader() != 0;
     }
 
+    /** Returns the nodes of the voters; in a joint configuration, those of the new half. */
+    List<String> votingNodes() {
+        return addresses.stream()
+                .filter(each -> configuration.voters().contains(each.replica()))
+                .map(ReplicaAddress::node)
+                .toList();
+    }
+
     boolean isOnlyVoter() {
         return !configuration.isJoint() && configuration.voters().size() == 1 && configuration.isVoter(replica);
     }

@@ -6,132 +6,126 @@ import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.store.StoreCodec;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * What the store has of an application's group. The only voter of a group <i>parks</i> its state
- * there if it does not run the group any more. The next node that runs it takes the state, creates
- * a log, and deletes the state before its replica starts. Parking and taking both raise the term,
- * which stays in the store, so no earlier log of the group is used again.
- *
- * <p>Each change fails if the key of the group has changed since it was read.
+ * The keys in which the store keeps the {@link Parking} of a group, and the parts of its best log.
+ * Each change fails if the key of the group has changed since it was read.
  *
  * @param revision of that key; 0 if there is none
- * @param term below which a log of the group is outdated
- * @param index of the snapshot in the state
- * @param parts the number of keys that have the state; 0 if the group is not parked
- * @param taker the replica of the store on the node that creates a log; 0 for none
  */
-record ParkedGroup(String name, long revision, long term, long index, long parts, long taker) {
-
-    static final String KEYS = StoreCodec.GROUP_KEYS.utf8();
+record ParkedGroup(String name, long revision, Parking parking) {
 
     private static final int PART_BYTES = 256 << 10;
+    private static final int DELETIONS = 64;
 
-    /** More than the terms that a log may have beyond the last entry that was applied. */
-    private static final long TERMS = 1_000;
-
-    static CompletionStage<ParkedGroup> read(Kv kv, String name) {
-        return kv.get(KEYS + name)
-                .thenApply(found -> found.map(ParkedGroup::of).orElse(new ParkedGroup(name, 0, 0, 0, 0, 0)));
+    static Bytes key(String name) {
+        return StoreCodec.GROUP_KEYS.concat(Bytes.of(name));
     }
 
-    static ParkedGroup of(KeyValue entry) {
-        ByteBuffer value = ByteBuffer.wrap(entry.value().toArray());
-        String name = entry.key().utf8().substring(KEYS.length());
-        return new ParkedGroup(
-                name, entry.modRevision(), value.getLong(), value.getLong(), value.getLong(), value.getLong());
+    static CompletionStage<ParkedGroup> read(Kv kv, String name, long cluster) {
+        return kv.get(key(name).utf8())
+                .thenApply(found -> found.map(entry -> new ParkedGroup(name, entry.modRevision(), of(entry, cluster)))
+                        .orElse(new ParkedGroup(name, 0, Parking.NONE.in(cluster))));
     }
 
-    boolean isParked() {
-        return parts > 0;
+    static Parking of(KeyValue entry, long cluster) {
+        return Parking.decode(entry.value().toArray()).in(cluster);
     }
 
-    /** Returns whether the group has gone on without a log whose last entry has this term. */
-    boolean outdates(long lastTerm) {
-        return isParked() || lastTerm < term;
+    private Bytes partKey(long replica, int part) {
+        return key(name).concat(Bytes.of("#" + Long.toHexString(replica) + "/" + part));
     }
 
-    /** Writes the state, which counts only once {@link #park} has succeeded. */
-    CompletionStage<ParkedGroup> write(Kv kv, FrozenGroup state) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        state.content().writeTo((part, length) -> out.write(part, 0, length));
-        byte[] all = out.toByteArray();
-        int count = (all.length + PART_BYTES - 1) / PART_BYTES;
-        CompletionStage<Long> done = CompletableFuture.completedStage(0L);
-        for (int part = 0; part < count; part++) {
+    /** Gives a log, whose content is a {@link GroupImage}. */
+    CompletionStage<ParkedGroup> give(Kv kv, Parking.Log log, byte[] content) {
+        if (revision == 0) {
+            // Parts that fill the store can then be deleted without a further key.
+            return set(kv, parking).thenCompose(created -> created.give(kv, log, content));
+        }
+        int parts = log.isAheadOf(parking.best()) ? (content.length + PART_BYTES - 1) / PART_BYTES : 0;
+        CompletionStage<Long> written = CompletableFuture.completedStage(0L);
+        for (int part = 0; part < parts; part++) {
             int from = part * PART_BYTES;
-            Bytes key = Bytes.of(prefix() + part);
-            done = done.thenCompose(before -> {
-                byte[] value = Arrays.copyOfRange(all, from, Math.min(all.length, from + PART_BYTES));
-                return change(kv, new Op.Put(key, Bytes.wrap(value), 0, false));
+            Bytes key = partKey(log.replica(), part);
+            written = written.thenCompose(before -> {
+                byte[] value = Arrays.copyOfRange(content, from, Math.min(content.length, from + PART_BYTES));
+                return change(kv, Stream.of(new Op.Put(key, Bytes.wrap(value), 0, false)));
             });
         }
-        return done.thenApply(last -> new ParkedGroup(name, revision, state.term() + TERMS, state.index(), count, 0));
+        return written.thenCompose(last -> set(kv, parking.with(log, parts)));
     }
 
-    /** Stores what {@link #write} has returned. */
-    CompletionStage<Long> park(Kv kv) {
-        return change(kv, put());
+    private List<Bytes> partKeys() {
+        return IntStream.range(0, parking.parts())
+                .mapToObj(part -> partKey(parking.best().replica(), part))
+                .toList();
     }
 
-    CompletionStage<ParkedGroup> take(Kv kv, long self) {
-        return change(kv, new ParkedGroup(name, revision, term + TERMS, index, parts, self).put())
-                .thenApply(at -> new ParkedGroup(name, at, term + TERMS, index, parts, self));
-    }
-
+    /** Returns the best log, at the position at which the group continues. */
     CompletionStage<FrozenGroup> state(Kv kv) {
         List<byte[]> all = new ArrayList<>();
         CompletionStage<Boolean> done = CompletableFuture.completedStage(true);
-        for (String key : LongStream.range(0, parts).mapToObj(n -> prefix() + n).toList()) {
-            done = done.thenCompose(before -> kv.get(key))
-                    .thenApply(found -> all.add(found.orElseThrow(() -> new IllegalStateException(key + " is gone"))
-                            .value()
-                            .toArray()));
+        for (Bytes key : partKeys()) {
+            done = done.thenCompose(before -> kv.get(key.utf8()))
+                    .thenApply(found -> all.add(
+                            found.orElseThrow(ParkedGroup::changed).value().toArray()));
         }
-        return done.thenApply(last -> new FrozenGroup(name, index, term, 0, GroupImage.chunks(all)));
+        return done.thenApply(
+                last -> new FrozenGroup(name, parking.nextIndex(), parking.nextTerm(), 0, GroupImage.chunks(all)));
     }
 
-    /** Deletes the state. An attempt to park the group that is still under way then fails. */
-    CompletionStage<Long> clear(Kv kv) {
-        Op delete = new Op.Delete(KeyRange.prefix(Bytes.of(prefix())), false);
-        return change(kv, delete, new ParkedGroup(name, revision, term, 0, 0, 0).put());
+    CompletionStage<ParkedGroup> set(Kv kv, Parking next) {
+        return set(kv, next, List.of());
     }
 
-    private String prefix() {
-        return KEYS + name + "#";
+    private CompletionStage<ParkedGroup> set(Kv kv, Parking next, List<Bytes> deleted) {
+        Op put = new Op.Put(key(name), Bytes.wrap(next.encode()), 0, false);
+        Stream<Op> deletions = deleted.stream().map(key -> new Op.Delete(KeyRange.single(key), false));
+        return change(kv, Stream.concat(deletions, Stream.of(put))).thenApply(at -> new ParkedGroup(name, at, next));
     }
 
-    /** The value has a fixed length, so that a full store lets a node take the group. */
-    private Op put() {
-        ByteBuffer value = ByteBuffer.allocate(4 * Long.BYTES)
-                .putLong(term)
-                .putLong(index)
-                .putLong(parts)
-                .putLong(taker);
-        return new Op.Put(Bytes.of(KEYS + name), Bytes.wrap(value.array()), 0, false);
+    /** Deletes all parts but those of the best log. A node that writes some then begins again. */
+    CompletionStage<ParkedGroup> tidy(Kv kv) {
+        KeyRange parts = KeyRange.prefix(key(name).concat(Bytes.of("#")));
+        Op.Range some = new Op.Range(parts, 0, parking.parts() + DELETIONS, true, false, false);
+        return kv.find(some, ReadMode.LINEARIZABLE).thenCompose(found -> {
+            List<Bytes> needed = partKeys();
+            List<Bytes> spare = found.entries().stream()
+                    .map(KeyValue::key)
+                    .filter(key -> !needed.contains(key))
+                    .toList();
+            return spare.isEmpty()
+                    ? CompletableFuture.completedStage(this)
+                    : set(kv, parking, spare).thenCompose(next -> next.tidy(kv));
+        });
     }
 
-    private CompletionStage<Long> change(Kv kv, Op... operations) {
-        Txn txn = Txn.onlyIf(Compare.unchangedSince(Bytes.of(KEYS + name), revision), operations);
+    private CompletionStage<Long> change(Kv kv, Stream<Op> operations) {
+        Txn txn = Txn.onlyIf(Compare.unchangedSince(key(name), revision), operations.toArray(Op[]::new));
         return kv.client()
                 .command(() -> StoreCodec.encodePark(txn), StoreCodec::decodeTxnResult)
                 .thenApply(result -> {
                     if (!result.succeeded()) {
-                        throw new IllegalStateException("another node has parked or taken the group meanwhile");
+                        throw changed();
                     }
                     return result.revision();
                 });
+    }
+
+    private static IllegalStateException changed() {
+        return new IllegalStateException("another node has changed the group in the store meanwhile");
     }
 }

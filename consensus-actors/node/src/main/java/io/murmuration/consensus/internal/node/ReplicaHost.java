@@ -103,6 +103,9 @@ final class ReplicaHost {
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
     private volatile Map<Long, String> located = Map.of();
 
+    /** Their nodes. The autopilots read them on their own threads. */
+    private volatile List<String> votersOfStore = List.of();
+
     private List<String> rivals = List.of();
     private SeenMembers members = SeenMembers.UNKNOWN;
 
@@ -226,6 +229,7 @@ final class ReplicaHost {
                         clusterId,
                         self(each.replica),
                         each.actor,
+                        () -> votersOfStore,
                         event -> self.tell(new AutopilotPublished(event)))),
                 OwnDispatcher.props());
     }
@@ -478,6 +482,7 @@ final class ReplicaHost {
             CoordinationEvent before = each.knownLeader();
             each.addresses = reconfigured.addresses();
             each.configuration = reconfigured.configuration();
+            votersOfStore = isStore ? each.votingNodes() : votersOfStore;
             CoordinationEvent now = each.knownLeader();
             if (isStore && now != null && !now.equals(before)) {
                 // A new replica knows the leader's id before it knows the leader's node.
@@ -551,9 +556,8 @@ final class ReplicaHost {
         return clusterId;
     }
 
-    /** Returns whether a live member has this replica of the store. */
-    boolean isLocated(long replica) {
-        return located.containsKey(replica);
+    boolean isTransient() {
+        return settings.isTransient();
     }
 
     /** Returns whether the node stays in its cluster, with a replica of the store. */

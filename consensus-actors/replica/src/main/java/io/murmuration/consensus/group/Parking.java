@@ -1,0 +1,147 @@
+package io.murmuration.consensus.group;
+
+import io.murmuration.consensus.raft.ReplicaSet;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Which logs of an application's group the store has got. A transient node <i>gives</i> it a log
+ * that would end with the node, or that nobody runs. That replica takes no more part, and the store
+ * keeps the most advanced of these logs.
+ *
+ * <p>The group is <i>parked</i> once a majority of its voters have given theirs. As in an election,
+ * the others then have no majority, and the most advanced log has every committed entry. The next
+ * node that runs the group <i>takes</i> that log, and continues as the only voter in a later term.
+ *
+ * @param cluster in which this was written
+ * @param term in which the group was taken last; 0 = never
+ * @param founder the replica that has taken it; 0 if that was in another cluster
+ * @param best {@link Log#NONE} while no log is given
+ * @param parts the number of keys that have the best log
+ */
+public record Parking(long cluster, long term, long founder, ReplicaSet given, Log best, int parts) {
+
+    public static final Parking NONE = new Parking(0, 0, 0, ReplicaSet.EMPTY, Log.NONE, 0);
+
+    /** More than the terms that a log which was not given may have beyond the best one. */
+    private static final long TERMS = 1_000;
+
+    /** The same for entries. A replica that still runs with such a log thus gets a snapshot. */
+    private static final long ENTRIES = 1L << 24;
+
+    /**
+     * The end of a log.
+     *
+     * @param voters each set that may decide: both halves of a change that may not be complete
+     */
+    public record Log(long replica, long term, long index, List<ReplicaSet> voters) {
+
+        public static final Log NONE = new Log(0, 0, 0, List.of());
+
+        public boolean isAheadOf(Log other) {
+            return term != other.term ? term > other.term : index > other.index;
+        }
+
+        public boolean hasVoter(long id) {
+            return voters.stream().anyMatch(each -> each.contains(id));
+        }
+    }
+
+    /** Returns what still counts in this cluster, to which a restore gives other replicas. */
+    public Parking in(long now) {
+        if (now == cluster) {
+            return this;
+        }
+        Parking moved = new Parking(now, term, 0, given, best, parts);
+        return isParked() ? moved : moved.withoutLogs();
+    }
+
+    public boolean isParked() {
+        return parts > 0 && best.voters().stream().allMatch(each -> 2 * countGiven(each) > each.size());
+    }
+
+    /** Returns how many of these replicas have given their logs. */
+    public long countGiven(ReplicaSet replicas) {
+        return Arrays.stream(replicas.toArray()).filter(given::contains).count();
+    }
+
+    /**
+     * Returns whether the group goes on without this log. Each node that tries to take the group
+     * creates a log first, and only that of the founder counts.
+     */
+    public boolean replaces(Log log) {
+        boolean isOfLoser = log.term() == term && founder != 0 && log.replica() != founder;
+        return log.index() > 0 && (isParked() || log.term() < term || isOfLoser);
+    }
+
+    /** Returns whether a replica must not run with this log. */
+    public boolean retires(Log log) {
+        return replaces(log) || given.contains(log.replica());
+    }
+
+    /** Returns whether it helps to give this log. */
+    public boolean lacks(Log log) {
+        return !isParked() && !retires(log) && (log.index() > 0 || best.hasVoter(log.replica()));
+    }
+
+    /** @param partsOfLog counts only if the log is ahead of the best one */
+    public Parking with(Log log, int partsOfLog) {
+        ReplicaSet more = given.with(log.replica());
+        return log.isAheadOf(best)
+                ? new Parking(cluster, term, founder, more, log, partsOfLog)
+                : new Parking(cluster, term, founder, more, best, parts);
+    }
+
+    /** Forgets the logs of a group that is not parked, and has gone on without them. */
+    public Parking withoutLogs() {
+        return new Parking(cluster, term, founder, ReplicaSet.EMPTY, Log.NONE, 0);
+    }
+
+    public long nextTerm() {
+        return best.term() + TERMS;
+    }
+
+    public long nextIndex() {
+        return best.index() + ENTRIES;
+    }
+
+    public Parking takenBy(long replica) {
+        return new Parking(cluster, nextTerm(), replica, ReplicaSet.EMPTY, Log.NONE, 0);
+    }
+
+    /** Returns numbers of 8 bytes. Each set has its size first. */
+    public byte[] encode() {
+        List<Long> numbers = new ArrayList<>(
+                List.of(cluster, term, founder, (long) parts, best.replica(), best.term(), best.index()));
+        add(given, numbers);
+        best.voters().forEach(each -> add(each, numbers));
+        ByteBuffer out = ByteBuffer.allocate(numbers.size() * Long.BYTES);
+        numbers.forEach(out::putLong);
+        return out.array();
+    }
+
+    private static void add(ReplicaSet set, List<Long> numbers) {
+        numbers.add((long) set.size());
+        Arrays.stream(set.toArray()).forEach(numbers::add);
+    }
+
+    public static Parking decode(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        long[] head = numbers(in, 7);
+        ReplicaSet given = ReplicaSet.of(numbers(in, in.getLong()));
+        List<ReplicaSet> voters = new ArrayList<>();
+        while (in.hasRemaining()) {
+            voters.add(ReplicaSet.of(numbers(in, in.getLong())));
+        }
+        Log best = new Log(head[4], head[5], head[6], List.copyOf(voters));
+        return new Parking(head[0], head[1], head[2], given, best, (int) head[3]);
+    }
+
+    private static long[] numbers(ByteBuffer in, long count) {
+        long[] numbers = new long[(int) Math.min(count, in.remaining())];
+        Arrays.setAll(numbers, place -> in.getLong());
+        return numbers;
+    }
+}

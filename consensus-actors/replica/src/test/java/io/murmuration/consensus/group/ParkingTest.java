@@ -1,0 +1,91 @@
+package io.murmuration.consensus.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.group.Parking.Log;
+import io.murmuration.consensus.raft.ReplicaSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ParkingTest {
+
+    private static final Parking EMPTY = Parking.NONE.in(7);
+    private static final ReplicaSet THREE = ReplicaSet.of(1, 2, 3);
+
+    private static Log log(long replica, long term, long index, ReplicaSet... voters) {
+        return new Log(replica, term, index, List.of(voters));
+    }
+
+    @Test
+    void aGroupIsParkedWithAllCommittedEntriesWhenTheOthersHaveNoMajority() {
+        for (int seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            int count = 1 + random.nextInt(5);
+            ReplicaSet voters = ReplicaSet.of(LongStream.rangeClosed(1, count).toArray());
+            // A majority has the entry 50 of term 3. Others lag, or have a longer tail of term 2.
+            List<Log> logs = new ArrayList<>();
+            for (int id = 1; id <= count + 2; id++) {
+                boolean isCurrent = id <= count / 2 + 1;
+                logs.add(log(id, isCurrent ? 3 : 2, (isCurrent ? 50 : 30) + random.nextInt(40), voters));
+            }
+            Collections.shuffle(logs, random);
+
+            Parking parking = EMPTY;
+            for (Log each : logs) {
+                parking = parking.lacks(each)
+                        ? Parking.decode(parking.with(each, 1).encode())
+                        : parking;
+            }
+
+            assertThat(parking.isParked()).as("seed " + seed).isTrue();
+            assertThat(parking.best().term()).as("seed " + seed).isEqualTo(3);
+            assertThat(parking.countGiven(voters)).as("seed " + seed).isEqualTo(count / 2 + 1);
+        }
+    }
+
+    @Test
+    void aChangeOfTheVotersNeedsAMajorityOfBothHalves() {
+        Parking old = EMPTY.with(log(1, 1, 9, THREE), 1);
+        Parking joint = old.with(log(2, 1, 10, ReplicaSet.of(2, 4, 5), THREE), 1);
+
+        assertThat(joint.isParked()).isFalse();
+        assertThat(joint.lacks(log(4, 0, 0))).as("a voter without entries").isTrue();
+        assertThat(joint.lacks(log(6, 0, 0))).as("a newcomer").isFalse();
+        assertThat(joint.with(log(4, 0, 0), 0).isParked()).isTrue();
+    }
+
+    @Test
+    void aReplicaThatHasGivenItsLogRunsNoMoreUnlessTheStoreHasForgottenThat() {
+        Parking one = EMPTY.with(log(1, 1, 9, THREE), 1);
+
+        assertThat(one.retires(log(1, 1, 9))).isTrue();
+        assertThat(one.retires(log(2, 1, 9))).isFalse();
+        assertThat(one.withoutLogs().retires(log(1, 1, 9))).isFalse();
+    }
+
+    @Test
+    void onlyTheLogOfTheNodeThatHasTakenTheGroupCounts() {
+        Parking parked = EMPTY.with(log(1, 4, 9, ReplicaSet.of(1)), 1);
+        long term = parked.nextTerm();
+        Parking taken = parked.takenBy(8);
+
+        assertThat(parked.retires(log(8, term, 99))).as("before it has won").isTrue();
+        assertThat(taken.retires(log(8, term, 99))).isFalse();
+        assertThat(taken.retires(log(9, term, 99))).as("a loser").isTrue();
+        assertThat(taken.retires(log(9, term + 1, 100))).as("a follower").isFalse();
+        assertThat(taken.retires(log(1, 4, 9))).as("the former voter").isTrue();
+        assertThat(taken.in(6).retires(log(9, term, 99))).as("after a restore").isFalse();
+    }
+
+    @Test
+    void aRestoreKeepsAParkedGroupButNoSingleLogs() {
+        Parking one = EMPTY.with(log(1, 1, 9, THREE), 1);
+
+        assertThat(one.in(6).parts()).isZero();
+        assertThat(one.with(log(2, 1, 9, THREE), 1).in(6).isParked()).isTrue();
+    }
+}
