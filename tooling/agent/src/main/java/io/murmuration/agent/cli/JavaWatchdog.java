@@ -37,7 +37,8 @@ final class JavaWatchdog {
             // A handle knows when its process has started, so it kills no later one of that id.
             Set<ProcessHandle> family = new HashSet<>();
             ProcessHandle.of(lines.nextLong()).ifPresent(family::add);
-            CompletableFuture<Boolean> hasEnded = CompletableFuture.supplyAsync(lines::hasNext);
+            CompletableFuture<Boolean> hasEnded = CompletableFuture.supplyAsync(
+                    () -> lines.hasNext() && !lines.next().equals(Watchdog.STOPPED));
             while (!hasEnded.isDone()) {
                 follow(family);
                 hasEnded.copy()

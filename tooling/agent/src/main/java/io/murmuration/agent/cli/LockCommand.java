@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The same goes for --ttl while the lease cannot be renewed, so the command ends",
             "before another can get the lock. If this process is killed, its command is",
-            "killed too, with its child processes.",
+            "killed too. A command that a signal ends takes its child processes with it.",
             "",
             "Exit code: that of the command; 1 if the lock was not acquired in time, or was",
             "lost while the command ran, which is then killed; 4 if no majority of the",

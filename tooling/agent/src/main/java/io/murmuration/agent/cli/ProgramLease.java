@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProgramLease implements AutoCloseable {
 
-    private static final long STOP_SECONDS = 10;
+    private static final Duration STOP = Duration.ofSeconds(10);
     private static final long RETRY_MILLIS = 100;
     private static final Duration REVOKE_TIMEOUT = Duration.ofMillis(100);
 
@@ -42,7 +42,10 @@ final class ProgramLease implements AutoCloseable {
     private final Requests requests;
     private final long ttlNanos;
     private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2, Daemons.named("lease"));
-    private volatile @Nullable Process running;
+
+    /** Guards the program while that runs. */
+    private volatile @Nullable Watchdog running;
+
     private volatile boolean lost;
     private boolean closed;
     private volatile long confirmedNanos;
@@ -162,17 +165,9 @@ final class ProgramLease implements AutoCloseable {
 
     /** Stops the program and its child processes. */
     private void stop(boolean kill) {
-        Process process = running;
-        if (process == null) {
-            return;
-        }
-        List<ProcessHandle> started = process.descendants().toList();
-        if (kill) {
-            process.destroyForcibly();
-            started.forEach(ProcessHandle::destroyForcibly);
-        } else {
-            process.destroy();
-            started.forEach(ProcessHandle::destroy);
+        Watchdog program = running;
+        if (program != null) {
+            program.stop(kill);
         }
     }
 
@@ -237,14 +232,15 @@ final class ProgramLease implements AutoCloseable {
         client.tell(builder.environment());
         try (Watchdog watchdog = Watchdog.start()) {
             Process process = watchdog.run(builder);
-            running = process;
+            running = watchdog;
             if (lost) {
                 stop(true);
             }
             if (input != null) {
                 feed(process, input);
             }
-            int exitCode = process.waitFor();
+            int exitCode = watchdog.waitFor(process);
+            running = null;
             if (lost) {
                 throw new CommandFailure(
                         ExitCode.FAILED, what + " was lost while the program ran, so the program was stopped");
@@ -297,9 +293,9 @@ final class ProgramLease implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            Process process = running;
-            if (process != null && process.isAlive()) {
-                end(process);
+            Watchdog program = running;
+            if (program != null) {
+                program.end(STOP);
             }
             scheduler.shutdownNow();
             String first = release;
@@ -323,18 +319,6 @@ final class ProgramLease implements AutoCloseable {
             RequestTimeout.await(REVOKE_TIMEOUT, "no answer", () -> client.ask(requests.method(), requests.end()));
         } catch (CommandFailure unanswered) {
             lost = true;
-        }
-    }
-
-    private void end(Process process) {
-        stop(false);
-        try {
-            if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                stop(true);
-            }
-        } catch (InterruptedException e) {
-            stop(true);
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -3,7 +3,13 @@ package io.murmuration.agent.cli;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Kills a program and its child processes when this process dies without stopping them, as after
@@ -18,7 +24,14 @@ import java.util.UUID;
  */
 final class Watchdog implements AutoCloseable {
 
+    /** The last line for the guard if the program has ended, and its children must not stay. */
+    static final String STOPPED = "stopped";
+
     private static final String VARIABLE = "MURMURATION_PROGRAM";
+    private static final long LOOK_MILLIS = 20;
+
+    /** The exit codes after SIGINT, SIGKILL and SIGTERM. */
+    private static final Set<Integer> ENDED_BY_SIGNAL = Set.of(130, 137, 143);
 
     /** A process is stopped before its children are listed, so that it starts no further one. */
     private static final String SCRIPT = """
@@ -37,7 +50,7 @@ final class Watchdog implements AutoCloseable {
               for child in $(children "$1"); do end "$child"; done
               kill -s KILL "$1"
             }
-            [ -n "$program" ] && end "$program"
+            [ -n "$program" ] && [ "$ended" != stopped ] && end "$program"
             marked() {
               if [ -r "$proc/self/environ" ]; then
                 grep -lsF "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
@@ -57,6 +70,12 @@ final class Watchdog implements AutoCloseable {
 
     private final String mark = UUID.randomUUID().toString();
     private final Process guard;
+
+    /** The program, and the children that it had when it was told to stop. */
+    private final Set<ProcessHandle> family = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isStopping;
+    private final CountDownLatch swept = new CountDownLatch(1);
 
     private Watchdog(Process guard) {
         this.guard = guard;
@@ -79,14 +98,16 @@ final class Watchdog implements AutoCloseable {
         Watchdog watchdog = new Watchdog(guard.redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start());
-        watchdog.write(VARIABLE + "=" + watchdog.mark);
+        watchdog.write(watchdog.mark);
         return watchdog;
     }
 
     /** Starts the one program that it guards. */
     Process run(ProcessBuilder program) throws IOException {
-        program.environment().put(VARIABLE, mark);
+        // A program under several commands has the marks of all.
+        program.environment().merge(VARIABLE, mark, (outer, own) -> outer + "," + own);
         Process process = program.start();
+        family.add(process.toHandle());
         try {
             write(Long.toString(process.pid()));
         } catch (IOException e) {
@@ -94,6 +115,61 @@ final class Watchdog implements AutoCloseable {
             throw new IOException("the process that guards it has ended", e);
         }
         return process;
+    }
+
+    /** Sends a SIGTERM or a SIGKILL to the program and its child processes. */
+    void stop(boolean kill) {
+        isStopping = true;
+        List.copyOf(family).forEach(each -> each.descendants().forEach(family::add));
+        family.forEach(kill ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+        if (kill) {
+            killRest();
+        }
+    }
+
+    /**
+     * Waits for the program, and returns its exit code. If it was stopped, this also waits for its
+     * children, and kills all else that it has started. A script ends at a signal before they do.
+     */
+    int waitFor(Process program) throws InterruptedException {
+        int exitCode = program.waitFor();
+        if (isStopping || ENDED_BY_SIGNAL.contains(exitCode)) {
+            awaitFamily(Long.MAX_VALUE);
+            killRest();
+        }
+        return exitCode;
+    }
+
+    /** Stops the program with all that it has started, and kills what takes longer than this. */
+    void end(Duration patience) {
+        stop(false);
+        try {
+            awaitFamily(patience.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        stop(true);
+    }
+
+    private void awaitFamily(long nanos) throws InterruptedException {
+        long began = System.nanoTime();
+        // A process that is killed stays visible while nobody reaps it, as in some containers.
+        while (family.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - began < nanos) {
+            if (swept.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        }
+    }
+
+    /** Lets the guard kill each process with the mark, and waits for that. */
+    private void killRest() {
+        try (OutputStream input = guard.getOutputStream()) {
+            input.write((STOPPED + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException gone) {
+            // It has been told already, or was killed.
+        }
+        guard.onExit().join();
+        swept.countDown();
     }
 
     private void write(String line) throws IOException {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -73,6 +75,45 @@ class WatchdogTest {
     void aProcessWhoseParentHasEndedIsKilledToo(String shell, String proc, int parentSeconds) throws Exception {
         String script = "echo $(sleep 600 >/dev/null & echo $!; sleep " + parentSeconds + "); sleep 600";
         Process holder = holder(shell, proc, "sh", "-c", script);
+
+        assertKilledWith(holder, printedBy(holder));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/bin/sh, true", "/bin/sh, false", "/none, true"})
+    void aChildThatOutlivesItsStoppedScriptIsKilled(String shell, boolean isChild) throws Exception {
+        String worker = "sh -c 'trap \"\" TERM; echo $$; exec sleep 600'";
+        String script = isChild ? worker + "; true" : "(" + worker + " &); exec sleep 600";
+        try (Watchdog watchdog = Watchdog.start(shell, "/proc")) {
+            Process program = watchdog.run(new ProcessBuilder("sh", "-c", script));
+            ProcessHandle left = printedBy(program);
+            try {
+                watchdog.end(Duration.ofMillis(100));
+
+                left.onExit().get(30, TimeUnit.SECONDS);
+                assertThat(watchdog.waitFor(program)).isNotZero();
+            } finally {
+                left.destroyForcibly();
+            }
+        }
+    }
+
+    @Test
+    void theOrphanOfAnInnerCommandIsKilledWithTheOuterOne() throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String script = "echo $(sleep 600 >/dev/null & echo $!); sleep 600";
+        Process holder = holder(
+                "/bin/sh",
+                "/proc",
+                java,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Holder.class.getName(),
+                "/bin/sh",
+                "/proc",
+                "sh",
+                "-c",
+                script);
 
         assertKilledWith(holder, printedBy(holder));
     }
