@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -250,12 +251,34 @@ class StashedMessagesTest {
         assertThat(handled).containsExactly("first");
     }
 
+    private record Row(Object a, Object b, Object c, Object d, Object e) {}
+
+    @Test
+    void itComesAgainFromAStashThatWasMadeForItByABehaviorThatStays() {
+        behavior = entity -> {
+            Map<String, StashBuffer<String>> lanes = new TreeMap<>();
+            return Behaviors.receiveMessage(message -> switch (message) {
+                case "throw" -> fail();
+                case "loaded" -> Guards.unstashAll(lanes.get("first"), ready(entity));
+                default ->
+                    Behaviors.withStash(10, stash -> stash(lanes.computeIfAbsent(message, key -> stash), message));
+            });
+        };
+        send("first");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
     @Test
     void itComesAgainFromAStashInACollection() {
-        List<String> data =
-                Collections.nCopies(5_000, "row").stream().map(row -> row + 1).toList();
+        List<Row> data = IntStream.range(0, 5_000)
+                .mapToObj(n -> new Row(new Object(), new Object(), new Object(), new Object(), new Object()))
+                .toList();
         behavior = entity -> Behaviors.withStash(10, stash -> {
-            Map<String, List<?>> lanes = new TreeMap<>(Map.of("data", data, "slow", List.of(stash)));
+            Map<String, List<?>> lanes =
+                    Collections.synchronizedMap(new TreeMap<>(Map.of("data", data, "slow", List.of(stash))));
             return Behaviors.receiveMessage(message -> {
                 @SuppressWarnings("unchecked") // that lane has only the stash
                 StashBuffer<String> lane =

@@ -379,9 +379,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         Behavior<Object> before = context.asScala().currentBehavior();
         Stashes stashes = new Stashes(context.asScala(), before);
         Behavior<Object> next = apply(context, message, own.trace(), target);
-        if (next != Behaviors.same()) {
-            stashes.follow(context.asScala(), next);
-        }
+        // A behavior that stays the same may have made a stash, too.
+        stashes.follow(context.asScala(), next == Behaviors.same() ? before : next);
         Object element = stashes.addedFor(message);
         if (element != null) {
             stashed = stashed == null ? new StashedMessages(run, before) : stashed;

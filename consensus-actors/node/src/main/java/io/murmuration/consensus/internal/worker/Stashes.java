@@ -14,12 +14,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.ConcurrentModificationException;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -71,14 +69,16 @@ final class Stashes {
         }
     };
 
-    /** Those of the JDK, apart from wrappers, which may block or load from a database. */
+    /** Those of the JDK, apart from wrapped lists and sets, which may load from a database. */
     private static final ClassValue<Boolean> IS_PLAIN_COLLECTION = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             String name = type.getName();
             return (Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type))
                     && name.startsWith("java.util.")
-                    && !name.startsWith("java.util.Collections$");
+                    && (!name.startsWith("java.util.Collections$")
+                            || name.contains("Singleton")
+                            || name.endsWith("Map"));
         }
     };
 
@@ -101,35 +101,35 @@ final class Stashes {
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
-        // Collections come last, since most hold data, which would use the bound up.
-        ArrayDeque<Object> collections = new ArrayDeque<>();
-        while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && collections.isEmpty())) {
-            Object each = open.poll();
-            if (each == null) {
-                elementsOf(collections.remove(), open);
-            } else if (each instanceof StashBufferImpl<?> stash) {
+        // Most elements of collections are data, which would use the bound up.
+        ArrayDeque<Object> later = new ArrayDeque<>();
+        while (seen.size() < MAX_OBJECTS && !(open.isEmpty() && later.isEmpty())) {
+            Object each = open.isEmpty() ? later.remove() : open.remove();
+            if (each instanceof StashBufferImpl<?> stash) {
                 if (read(OWNER, stash) == actor) {
                     sizes.put(stash, stash.size());
                 }
             } else if (seen.add(each)) {
                 referredBy(each, open);
                 if (IS_PLAIN_COLLECTION.get(each.getClass())) {
-                    collections.add(each);
+                    elementsOf(each, open, later);
                 }
             }
         }
     }
 
-    private static void elementsOf(Object owner, ArrayDeque<Object> open) {
+    private static void elementsOf(Object owner, ArrayDeque<Object> open, ArrayDeque<Object> later) {
         try {
             Iterator<?> elements = (owner instanceof Map<?, ?> map ? map.values() : (Collection<?>) owner).iterator();
             for (int count = 0; count < MAX_ELEMENTS && elements.hasNext(); count++) {
                 Object next = elements.next();
-                if (next != null && !(next instanceof String || next instanceof Number)) {
-                    open.add(next);
+                if (next instanceof StashBufferImpl) {
+                    open.addFirst(next);
+                } else if (next != null && !(next instanceof String || next instanceof Number)) {
+                    (IS_PLAIN_COLLECTION.get(next.getClass()) ? open : later).add(next);
                 }
             }
-        } catch (ConcurrentModificationException | NoSuchElementException | IndexOutOfBoundsException shared) {
+        } catch (RuntimeException shared) {
             // Another thread changes it, so it has no stash of this actor.
         }
     }
