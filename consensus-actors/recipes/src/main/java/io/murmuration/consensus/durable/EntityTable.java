@@ -55,6 +55,8 @@ public final class EntityTable {
     /** The id of a message is kept for so long, in log time. */
     static final long ID_NANOS = 3_600_000_000_000L;
 
+    private static final int MARK_BYTES = 256;
+
     /** A type without a quota of its own gets one part in so many of the store's. */
     private static final int QUOTA_PART = 4;
 
@@ -258,6 +260,9 @@ public final class EntityTable {
         /** Whether it ends a stored reminder or message, and the depth of that. */
         private boolean settles;
 
+        /** Whether it handles a reminder that comes again. */
+        private boolean isTick;
+
         private int depth;
 
         /** Of the reminders and messages that it stores. */
@@ -321,6 +326,7 @@ public final class EntityTable {
                     && values.getOrDefault(
                                     entity.pending().concat(step.settlement().name()), Optional.empty())
                             .isEmpty();
+            isTick = step.settlement() != null && !settles;
         }
 
         private void settle(Target entity, Step.Settlement settlement) {
@@ -529,10 +535,14 @@ public final class EntityTable {
         }
 
         private boolean exceeds(EntityKeys type, Share share) {
+            long after = host.bytesOf(type.prefix()) + share.addedBytes;
+            // A tick may only mark what a later one deletes.
+            boolean marks = isTick && share.addedBytes <= MARK_BYTES && after <= host.quotaBytes() / 2;
             return !isHousekeeping
+                    && !marks
                     && (!settles || share.writtenBytes > share.limitBytes)
                     && share.addedBytes > 0
-                    && host.bytesOf(type.prefix()) + share.addedBytes > share.limitBytes;
+                    && after > share.limitBytes;
         }
 
         private CoordinationException full(EntityKeys type, Share share) {

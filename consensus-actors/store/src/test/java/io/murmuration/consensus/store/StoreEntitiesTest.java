@@ -200,6 +200,7 @@ class StoreEntitiesTest {
             apply(0, new EntityCommand.Send(new Target("cart", 1, 0, "bob"), "", MESSAGE, 0));
         }
         tick.accept(500, false);
+        tick.accept(506, false);
         tick.accept(1_400, true);
         assertThat(read(new EntityQuery.Due(ann, 9))).isEmpty();
     }
