@@ -11,7 +11,6 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reading;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
-import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.services.catalog.SiteKeys;
 import io.murmuration.services.catalog.SiteScope;
 import io.murmuration.services.catalog.SiteState;
@@ -41,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A site that returns from an old image of its disk keeps its id, and gives its revisions to
  * other changes. That needs a restart. So when another process leads the site, the attempt compares
- * all keys while it follows the changes, and ends if one differs.
+ * all keys while it follows the changes, and ends if one differs. Earlier releases show no restart,
+ * so they are compared again and again.
  *
  * <p>Thread-safe: the client threads of both clusters call it.
  */
@@ -61,15 +61,19 @@ final class Pull {
     /** How often it looks whether changes still have to wait. */
     private static final Duration LOOK = Duration.ofMillis(250);
 
-    private static final Duration OLD_LEADER = Duration.ofMinutes(5);
+    /** A site of an earlier release rests ten times as long as a comparison takes, within these. */
+    private static final Duration LEAST_REST = Duration.ofSeconds(10);
 
-    /** More than any term. */
-    private static final long OTHER_LEADER = 1L << 40;
+    private static final Duration MOST_REST = Duration.ofMinutes(5);
 
     /** Prefixes are read one by one, as their pages may fill the line. */
     private static final int SERVICES_AT_ONCE = 16;
 
-    /** The site had this revision at that time, or later. */
+    /**
+     * The site had this revision at that time, or later.
+     *
+     * @param leader the process that leads; 0 for an earlier release, which does not say
+     */
     private record Mark(long cluster, long leader, long revision, long millis) {}
 
     private final Links.Home home;
@@ -77,7 +81,6 @@ final class Pull {
     private final SourceSite source;
     private final CopyWriter writer;
     private final Backlog backlog;
-    private final long begunNanos;
     private final ReturningInstances returning = new ReturningInstances();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final List<WatchHandle> watches = new ArrayList<>();
@@ -102,10 +105,12 @@ final class Pull {
     /** Whether all is read and the watches have caught up, so that no key goes back. */
     private boolean isLoaded;
 
-    /** The leader in whose history the keys were read, or are compared. See {@link #leaderOf}. */
+    /** The leader in whose history the keys were read, or are compared. */
     private long leader;
 
     private boolean compares;
+    private long comparedNanos;
+    private long restsUntilNanos;
     private boolean writing;
     private boolean looksAgain;
 
@@ -118,7 +123,6 @@ final class Pull {
         this.source = source;
         this.writer = writer;
         backlog = new Backlog(link);
-        begunNanos = now();
     }
 
     /** Starts. The result fails with the reason for which it has ended, unless it was stopped. */
@@ -138,6 +142,7 @@ final class Pull {
                     LinkSettings.ROOT + "." + link.site() + ".addresses lead to this cluster itself: correct them");
         }
         leader = first.leader();
+        restsUntilNanos = now() + LEAST_REST.toNanos();
         then(mark(), mark -> {
             reached = mark;
             follow();
@@ -195,16 +200,8 @@ final class Pull {
                 .find(nothing, ReadMode.LINEARIZABLE)
                 .thenCompose(read -> source.status()
                         .get()
-                        .thenApply(status -> new Mark(status.clusterId(), leaderOf(status), read.revision(), millis))));
-    }
-
-    /**
-     * Names the process that leads. Earlier releases report only the term, which may recur, so
-     * their leader also counts as another one from time to time.
-     */
-    private long leaderOf(GroupStatus status) {
-        long life = status.account().life();
-        return life != 0 ? life : status.term() + (now() - begunNanos) / OLD_LEADER.toNanos() * OTHER_LEADER;
+                        .thenApply(status ->
+                                new Mark(status.clusterId(), status.account().life(), read.revision(), millis))));
     }
 
     private void readSite() {
@@ -276,6 +273,9 @@ final class Pull {
         compares = place < ranges.size();
         if (compares) {
             readSite(place, firstPage(place), () -> compareFrom(place + 1));
+        } else {
+            long rest = Math.min(MOST_REST.toNanos(), 10 * (now() - comparedNanos));
+            restsUntilNanos = now() + Math.max(LEAST_REST.toNanos(), rest);
         }
     }
 
@@ -383,11 +383,12 @@ final class Pull {
             throw new IllegalStateException("the site has gone back from revision " + heard + " to " + mark.revision()
                     + ", as after an old image of its disk was restored");
         }
-        if (mark.leader() != leader && !compares) {
+        long now = now();
+        if (!compares && (mark.leader() != leader || (leader == 0 && now - restsUntilNanos >= 0))) {
             leader = mark.leader();
+            comparedNanos = now;
             compareFrom(0);
         }
-        long now = now();
         if (awaited == null) {
             awaited = mark;
             movedNanos = now;

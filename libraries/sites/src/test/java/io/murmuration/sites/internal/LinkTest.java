@@ -483,7 +483,7 @@ class LinkTest {
             Coordination image = any(old).coordination();
             asked = far -> image;
 
-            for (int step = 0; step < 3_100; step++) {
+            for (int step = 0; step < 200; step++) {
                 old.time().advance(Duration.ofMillis(100));
                 pass(Duration.ofMillis(100));
             }
