@@ -26,6 +26,8 @@ import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.membership.member.NodeId;
+import io.murmuration.security.internal.BoundedMap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,11 +55,13 @@ final class Quarantines {
     /** Control messages can be lost, so a peer is told this often to drop its tables. */
     private static final int RESETS = 10;
 
+    private static final int MAX_FREED = 1_000;
+
     /** A peer has stopped in order some time ago. */
     private record Stopped(UniqueAddress peer) {}
 
     /** The member at this address has been dead or replaced for some time. */
-    private record Gone(String address) {}
+    private record Gone(String address, NodeId member) {}
 
     /** A peer that was forgotten has answered again. */
     private record Returned(UniqueAddress peer, int resets) {}
@@ -67,8 +71,11 @@ final class Quarantines {
     private final ActorRef<Object> self;
     private final TimerScheduler<Object> timers;
 
-    /** The Akka addresses of the live members, by name. */
-    private final Map<String, String> addresses = new HashMap<>();
+    /** The live members that have an Akka address, by name. */
+    private final Map<String, Member> live = new HashMap<>();
+
+    /** The members whose tables were deleted. Artery forgets them after an hour. */
+    private final Map<NodeId, UniqueAddress> freed = BoundedMap.firstInFirstOut(MAX_FREED);
 
     private Quarantines(
             ExtendedActorSystem system, ArteryTransport artery, ActorRef<Object> self, TimerScheduler<Object> timers) {
@@ -124,27 +131,38 @@ final class Quarantines {
             reset(returned);
         } else if (message instanceof Member member) {
             note(member);
-        } else if (message instanceof Gone gone && !addresses.containsValue(gone.address())) {
-            free(gone.address());
+        } else if (message instanceof Gone gone
+                && live.values().stream().noneMatch(each -> addressOf(each).equals(gone.address()))) {
+            free(gone);
         }
         return Behaviors.same();
     }
 
+    private static String addressOf(Member member) {
+        return member.endpoint(Attributes.AKKA).orElse("");
+    }
+
     private void note(Member member) {
-        String address = member.isLive() ? member.endpoint(Attributes.AKKA).orElse("") : "";
-        String former = address.isEmpty() ? addresses.remove(member.name()) : addresses.put(member.name(), address);
-        if (former != null && !former.equals(address) && member.state() != MemberState.LEFT) {
+        boolean isLive = member.isLive() && !addressOf(member).isEmpty();
+        Member former = isLive ? live.put(member.name(), member) : live.remove(member.name());
+        if (former != null
+                && member.state() != MemberState.LEFT
+                && !(isLive && former.id().equals(member.id()))) {
             long idleNanos =
                     artery.settings().Advanced().StopIdleOutboundAfter().toNanos();
-            timers.startSingleTimer(new Gone(former), Duration.ofNanos(idleNanos));
+            timers.startSingleTimer(new Gone(addressOf(former), former.id()), Duration.ofNanos(idleNanos));
+        }
+        UniqueAddress returned = isLive ? freed.remove(member.id()) : null;
+        if (returned != null) {
+            reset(new Returned(returned, RESETS));
         }
     }
 
     /** Only a quarantine makes Artery delete the tables of a peer. */
-    private void free(String address) {
+    private void free(Gone gone) {
         // A request for an association would create it.
         Option<Address> known =
-                artery.remoteAddresses().find(each -> each.toString().equals(address));
+                artery.remoteAddresses().find(each -> each.toString().equals(gone.address()));
         if (known.isDefined()) {
             Association association = artery.association(known.get());
             Option<UniqueAddress> peer = association.associationState().uniqueRemoteAddress();
@@ -152,6 +170,7 @@ final class Quarantines {
                 association.quarantine(
                         "its member is gone", Option.apply(peer.get().uid()), true);
                 forgets(peer.get());
+                freed.put(gone.member(), peer.get());
             }
         }
     }
