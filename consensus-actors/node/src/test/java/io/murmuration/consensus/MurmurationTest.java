@@ -21,6 +21,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-time")
 class MurmurationTest {
@@ -65,6 +68,33 @@ class MurmurationTest {
                     .isEqualTo("1");
             assertThat(node.name()).isEqualTo("alone");
             assertThat(node.membership().view().live()).hasSize(1);
+        }
+    }
+
+    @Test
+    void anIdleNodeWhoseLockFileIsDeletedAnswersNoRead(@TempDir Path folder) throws Exception {
+        Map<String, Object> onDisk =
+                Map.of("murmuration.consensus.storage", "disk", "murmuration.consensus.data-dir", folder.toString());
+        try (Murmuration node = Murmuration.start(settings(onDisk))) {
+            node.awaitCluster(Duration.ofMinutes(1));
+            Kv kv = node.coordination().kv().within(Duration.ofSeconds(1));
+            CompletableFuture<String> stopped = new CompletableFuture<>();
+            node.coordination()
+                    .listen(
+                            event -> {
+                                if (event instanceof CoordinationEvent.Stopped stop) {
+                                    stopped.complete(stop.why());
+                                }
+                            },
+                            Runnable::run);
+
+            Files.delete(folder.resolve("groups/store/lock"));
+
+            assertThat(get(stopped)).contains("was deleted");
+            assertThat(kv.get("any").toCompletableFuture())
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(CoordinationException.class);
         }
     }
 

@@ -86,7 +86,7 @@ public record Parking(long cluster, long term, long founder, ReplicaSet given, L
         return !isParked() && !retires(log) && (log.index() > 0 || best.hasVoter(log.replica()));
     }
 
-    /** @param partsOfLog counts only if the log is ahead of the best one */
+    /** Adds a log. Its parts count only if it is ahead of the best one. */
     public Parking with(Log log, int partsOfLog) {
         ReplicaSet more = given.with(log.replica());
         return log.isAheadOf(best)

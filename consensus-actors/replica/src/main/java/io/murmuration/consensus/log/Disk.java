@@ -57,6 +57,11 @@ public interface Disk extends AutoCloseable {
         return 0;
     }
 
+    /** Returns at once whether the lock was found to be lost, as when its file is deleted. */
+    default boolean hasLostLock() {
+        return false;
+    }
+
     /** Returns the free disk space in bytes. */
     long freeBytes() throws IOException;
 

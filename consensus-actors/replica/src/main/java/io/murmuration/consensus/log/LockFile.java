@@ -210,6 +210,10 @@ final class LockFile implements AutoCloseable {
         }
     }
 
+    boolean isLost() {
+        return isLost;
+    }
+
     /** Throws if another process has taken the directory, or is free to. */
     void requireHeld() throws IOException {
         if (System.nanoTime() - lookedNanos > TRUST_NANOS) {

@@ -188,6 +188,12 @@ public final class RealDisk implements Disk {
         }
     }
 
+    @Override
+    public boolean hasLostLock() {
+        LockFile held = lock;
+        return held != null && held.isLost();
+    }
+
     private void requireHeld() throws IOException {
         LockFile held = lock;
         if (held != null) {

@@ -177,6 +177,14 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         };
     }
 
+    /** Returns why another process may use the directory; empty while this log has its lock. */
+    public String whyNotHeld() {
+        return disk.hasLostLock()
+                ? "another process has taken " + disk.place()
+                        + ", or its file lock was deleted: make sure that no other node uses it, and start again"
+                : "";
+    }
+
     /**
      * Returns the identity of the log in a directory, without changing or locking it.
      *

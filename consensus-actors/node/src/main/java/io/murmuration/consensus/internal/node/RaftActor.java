@@ -479,6 +479,13 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     }
 
     private void lookAtDisk(long now) {
+        // Reads and renewals of leases write nothing, so they would not notice.
+        String notHeld = parts.log().whyNotHeld();
+        if (!notHeld.isEmpty()) {
+            replica.close(notHeld);
+            stop(notHeld);
+            return;
+        }
         replica.diskHas(log.space());
         if (now - lookedNanos >= (logWaits ? LOOK_NANOS / 10 : LOOK_NANOS)) {
             lookedNanos = now;
