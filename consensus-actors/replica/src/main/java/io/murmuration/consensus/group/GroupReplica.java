@@ -98,9 +98,6 @@ public final class GroupReplica {
 
     private boolean stopped;
 
-    /** Whether this replica was the only voter after the last configuration change. */
-    private boolean votesAlone;
-
     private @Nullable HardState lastHardState;
     private @Nullable StopReason failure;
 
@@ -189,7 +186,6 @@ public final class GroupReplica {
         // The core continues right after the snapshot's state. From an earlier index it would hand
         // out entries twice; from the stored commit index it would skip some.
         context.begin(new Raft(settings.raft(), log, state.index(), seed, nowNanos));
-        votesAlone = isOnlyVoter();
     }
 
     /**
@@ -920,11 +916,9 @@ public final class GroupReplica {
         @Override
         public void configured(Entry entry, @Nullable String why) {
             requestDispatcher.membership.applied(entry, why);
-            boolean hadOthers = !votesAlone;
-            votesAlone = isOnlyVoter();
-            if (votesAlone && hadOthers && lastHardState != null) {
+            if (why == null && lastHardState != null) {
                 // A commit index is otherwise synced only with the next entry. Without it, this
-                // replica would wait after a crash for the vote of the one that has left.
+                // replica would wait after a crash for a majority of the former voters.
                 effects.store(new StorageAppend(lastHardState, List.of(), null, List.of(), true));
             }
             if (why == null && !raft().configuration().contains(raft().id())) {

@@ -37,7 +37,7 @@ final class DeploymentBugs {
                     .at("autopilot.Departure", "STRANGER_NANOS = 3_000_000_000L;", "STRANGER_NANOS = 0;")
                     .foundBy("HANDED_OVER"),
             Bug.of("handover", "the only voter forgets in a crash that the other one was removed")
-                    .at("group.GroupReplica", "boolean hadOthers = !votesAlone;", "boolean hadOthers = false;")
+                    .at("group.GroupReplica", "if (why == null && lastHardState != null) {", "if (false) {")
                     .foundBy("PROGRESS"),
             Bug.of("handover", "a node that leaves does not say so")
                     .at("autopilot.HandoverCore", "node.leaves(Stage.LEAVING);", "")
