@@ -114,14 +114,9 @@ public final class ClusterRecovery {
 
     /**
      * Does the same for a node that runs at this address, as the cluster with this id. The log
-     * need not name the node. The directory is not closed meanwhile.
+     * need not name the node. The directory is not closed meanwhile. Each group comes from the
+     * backup if that has more of it than its log.
      */
-    @InternalApi
-    public static Recovered recover(NodeDirectory directory, long clusterId, ReplicaAddress node, QuietTimes quiet) {
-        return recover(directory, clusterId, node, quiet, null).recovered();
-    }
-
-    /** Does the same, but takes each group from the backup if that has more of it than its log. */
     @InternalApi
     public static Continued recover(
             NodeDirectory directory,

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Which logs of an application's group the store has got. A transient node <i>gives</i> it a log
- * that would end with the node, or that nobody runs. That replica takes no more part, and the store
+ * that would end with the node, or that nobody runs. That replica takes no part until it has taken its log back, and the store
  * keeps the most advanced of these logs.
  *
  * <p>The group is <i>parked</i> once a majority of its voters have given theirs. As in an election,
@@ -76,14 +76,12 @@ public record Parking(long cluster, long term, long founder, ReplicaSet given, L
         return log.index() > 0 && (isParked() || log.term() < term || isOfLoser);
     }
 
-    /** Returns whether a replica must not run with this log. */
-    public boolean retires(Log log) {
-        return replaces(log) || given.contains(log.replica());
-    }
-
     /** Returns whether it helps to give this log. */
     public boolean lacks(Log log) {
-        return !isParked() && !retires(log) && (log.index() > 0 || best.hasVoter(log.replica()));
+        return !isParked()
+                && !replaces(log)
+                && !given.contains(log.replica())
+                && (log.index() > 0 || best.hasVoter(log.replica()));
     }
 
     /** Adds a log. Its parts count only if it is ahead of the best one. */
@@ -92,6 +90,11 @@ public record Parking(long cluster, long term, long founder, ReplicaSet given, L
         return log.isAheadOf(best)
                 ? new Parking(cluster, term, founder, more, log, partsOfLog)
                 : new Parking(cluster, term, founder, more, best, parts);
+    }
+
+    /** Lets a replica run again, while the group is not parked. The store keeps its log. */
+    public Parking without(long replica) {
+        return new Parking(cluster, term, founder, given.without(replica), best, parts);
     }
 
     /** Forgets the logs of a group that is not parked, and has gone on without them. */

@@ -59,12 +59,11 @@ class ParkingTest {
     }
 
     @Test
-    void aReplicaThatHasGivenItsLogRunsNoMoreUnlessTheStoreHasForgottenThat() {
-        Parking one = EMPTY.with(log(1, 1, 9, THREE), 1);
+    void aLogThatWasTakenBackDoesNotCount() {
+        Parking back = EMPTY.with(log(1, 1, 9, THREE), 1).without(1);
 
-        assertThat(one.retires(log(1, 1, 9))).isTrue();
-        assertThat(one.retires(log(2, 1, 9))).isFalse();
-        assertThat(one.withoutLogs().retires(log(1, 1, 9))).isFalse();
+        assertThat(back.with(log(2, 1, 9, THREE), 1).isParked()).isFalse();
+        assertThat(back.lacks(log(1, 1, 9, THREE))).isTrue();
     }
 
     @Test
@@ -73,12 +72,12 @@ class ParkingTest {
         long term = parked.nextTerm();
         Parking taken = parked.takenBy(8);
 
-        assertThat(parked.retires(log(8, term, 99))).as("before it has won").isTrue();
-        assertThat(taken.retires(log(8, term, 99))).isFalse();
-        assertThat(taken.retires(log(9, term, 99))).as("a loser").isTrue();
-        assertThat(taken.retires(log(9, term + 1, 100))).as("a follower").isFalse();
-        assertThat(taken.retires(log(1, 4, 9))).as("the former voter").isTrue();
-        assertThat(taken.in(6).retires(log(9, term, 99))).as("after a restore").isFalse();
+        assertThat(parked.replaces(log(8, term, 99))).as("before it has won").isTrue();
+        assertThat(taken.replaces(log(8, term, 99))).isFalse();
+        assertThat(taken.replaces(log(9, term, 99))).as("a loser").isTrue();
+        assertThat(taken.replaces(log(9, term + 1, 100))).as("a follower").isFalse();
+        assertThat(taken.replaces(log(1, 4, 9))).as("the former voter").isTrue();
+        assertThat(taken.in(6).replaces(log(9, term, 99))).as("after a restore").isFalse();
     }
 
     @Test

@@ -541,7 +541,7 @@ class ArbiterTest {
             MemoryDirectory restored = serving.disk.afterCrash();
             try (NodeDirectory directory = restored.open()) {
                 ClusterRecovery.recover(
-                        directory, 77, new ReplicaAddress(1, serving.name(), "node-1:1"), QuietTimes.LEAST);
+                        directory, 77, new ReplicaAddress(1, serving.name(), "node-1:1"), QuietTimes.LEAST, null);
             }
             Instance late = platform.launch(restored);
             platform.pass(A_WHILE);
@@ -585,7 +585,7 @@ class ArbiterTest {
             MemoryDirectory restored = first.disk.afterCrash();
             try (NodeDirectory directory = restored.open()) {
                 ClusterRecovery.recover(
-                        directory, 77, new ReplicaAddress(1, first.name(), "node-1:1"), QuietTimes.LEAST);
+                        directory, 77, new ReplicaAddress(1, first.name(), "node-1:1"), QuietTimes.LEAST, null);
             }
             Instance empty = platform.launch(1, "").get(0);
             platform.pass(Duration.ofSeconds(20));

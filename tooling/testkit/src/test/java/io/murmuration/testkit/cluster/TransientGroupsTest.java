@@ -249,6 +249,80 @@ class TransientGroupsTest {
     }
 
     @Test
+    void aFinalBackupHasALogThatWasGivenAndIsAheadOfThatOfTheLastInstance() {
+        try (Platform platform = platform()) {
+            List<Instance> three = threeVoters(platform);
+            platform.crash(three.subList(2, 3));
+            write(platform, three.get(0), "of two");
+            platform.crash(three.subList(0, 2));
+            Instance ahead = platform.restart(three.get(0));
+            platform.await(platform.restart(three.get(2)).joined);
+            platform.pass(A_WHILE);
+
+            platform.stop(List.of(ahead));
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("of two");
+        }
+    }
+
+    @Test
+    void theSurvivorOfAPairTakesItsLogBack() {
+        try (Platform platform = platform()) {
+            Instance first = startAndWrite(platform);
+            platform.start(1).get(0).coordination.run(Memo.REPLICATED);
+            platform.await("two vote", () -> votersOfGroup(platform, first).size() == 2);
+            platform.pass(A_WHILE);
+            platform.crash(platform.running);
+
+            Instance survivor = platform.restart(first);
+            platform.pass(Duration.ofSeconds(45));
+
+            assertThat(partsInStore(platform, survivor)).isPositive();
+            assertThat(read(platform, survivor)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void anIdleGroupRemembersItsVotersAfterACrash() {
+        try (Platform platform = platform()) {
+            Instance first = startAndWrite(platform);
+            for (int voters = 2; voters <= 3; voters++) {
+                int wanted = voters;
+                platform.start(1).get(0).coordination.run(Memo.REPLICATED);
+                platform.await("it votes", () -> votersOfGroup(platform, first).size() == wanted);
+                platform.pass(A_WHILE);
+            }
+            List<Instance> three = List.copyOf(platform.running);
+            platform.crash(three);
+
+            platform.restart(three.get(2)).coordination.run(Memo.REPLICATED);
+            Instance returned = platform.restart(first);
+            returned.coordination.run(Memo.REPLICATED);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            assertThat(read(platform, returned)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aReplicaThatContinuesTheStoreTakesTheGroupsThatItLacksFromTheBackup() {
+        try (Platform platform = new Platform(
+                "transient = on\nexpect = 1\nbackup.every = 3 s\narbiter { lease = 10 s, wait-for-voters = 5 s, url = \""
+                        + folder + "\" }")) {
+            Instance first = startAndWrite(platform);
+            List<Instance> others = platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            platform.pass(A_WHILE.multipliedBy(2));
+            platform.await(first.coordination.kv().put("after", "the backup"));
+
+            platform.crash(List.of(first, others.get(0)));
+            platform.pass(Duration.ofSeconds(60));
+
+            assertThat(read(platform, others.get(1))).isEqualTo("kept");
+        }
+    }
+
+    @Test
     void theVotersOfAGroupBecomeThoseOfTheStore() {
         try (Platform platform = platform()) {
             platform.start(1);

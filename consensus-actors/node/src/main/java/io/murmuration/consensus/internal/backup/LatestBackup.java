@@ -8,6 +8,7 @@ import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogRefusedException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -50,6 +51,16 @@ public record LatestBackup(String place, Source source, Backup.Summary summary, 
             throw new IOException(unreadable.getMessage(), unreadable);
         }
         return entries;
+    }
+
+    /** Returns it for a recovery that takes only the groups of applications from it. */
+    public LatestBackup withoutStore() {
+        List<Backup.Group> groups = summary.groups();
+        return new LatestBackup(
+                place,
+                source,
+                new Backup.Summary(summary.head(), groups.subList(1, groups.size()), summary.bytes(), summary.sha256()),
+                entries);
     }
 
     /** Returns how far its store is. */

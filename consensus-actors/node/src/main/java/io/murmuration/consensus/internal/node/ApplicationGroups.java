@@ -159,11 +159,20 @@ final class ApplicationGroups {
         CompletionStage<ParkedGroup> settled = CompletableFuture.completedStage(found);
         if (found.parking().isParked()) {
             settled = take(found);
-        } else if (unsure.contains(found.name()) && found.revision() != 0) {
-            // The command that is still under way fails after this one.
-            settled = found.set(kv(), found.parking());
+        } else if (found.parking().parts() > 0 || (unsure.contains(found.name()) && found.revision() != 0)) {
+            settled = takeBack(found);
         }
         return settled.thenComposeAsync(now -> launch(replicated, founding, now.parking()), actor);
+    }
+
+    /** A command that gives the log, and is still under way, fails after this one. */
+    private CompletionStage<ParkedGroup> takeBack(ParkedGroup found) {
+        Kv kv = kv();
+        boolean isUnsure = unsure.contains(found.name());
+        return withLog(found.name(), () -> logs.replicaOf(found.name()))
+                .thenCompose(replica -> isUnsure || found.parking().given().contains(replica)
+                        ? found.set(kv, found.parking().without(replica))
+                        : CompletableFuture.completedStage(found));
     }
 
     private CompletionStage<ParkedGroup> take(ParkedGroup found) {
@@ -225,7 +234,7 @@ final class ApplicationGroups {
         try {
             boolean hasParking = parking.term() > 0 || parking.parts() > 0;
             if (hasParking) {
-                logs.setAsideIfRetired(name, parking);
+                logs.setAsideIfReplaced(name, parking);
             }
             boolean begins = !logs.exists(name);
             // The first founder has no special part in a group of which the store has had a log.
@@ -301,18 +310,17 @@ final class ApplicationGroups {
             return;
         }
         Parking parking = found.parking();
-        Runnable restart = () -> run(Objects.requireNonNull(each.replicated));
-        boolean isAwaited = parking.parts() > 0
+        boolean isAwaited = !parking.given().isEmpty()
                 && (parking.best().hasVoter(each.replica) || each.configuration.isVoter(each.replica));
         if (parking.isParked() || parking.term() != term) {
-            stop(each).thenRun(restart);
+            stop(each).thenRun(() -> run(Objects.requireNonNull(each.replicated)));
         } else if (isAwaited && looks >= LOOKS_UNTIL_GIVEN && busy.add(each.name)) {
             stop(each)
                     .thenCompose(stopped -> read(each.name))
                     .thenCompose(state -> give(state, contentOf(state)))
                     .thenRun(() -> {
                         busy.remove(each.name);
-                        restart.run();
+                        restartWhenParked(each, LOOKS_UNTIL_GIVEN * 2);
                     });
         } else {
             if (looks == LOOKS_UNTIL_TOLD) {
@@ -324,6 +332,23 @@ final class ApplicationGroups {
             }
             watch(each, term, looks + 1);
         }
+    }
+
+    /** The start takes the log back, so other voters first get the time to give theirs. */
+    private void restartWhenParked(HostedReplica each, int looks) {
+        inStore(each.name)
+                .whenCompleteAsync(
+                        (found, failure) -> {
+                            boolean isAwaiting = found != null
+                                    && found.parking().given().contains(each.replica)
+                                    && !found.parking().isParked();
+                            if (isAwaiting && looks > 0) {
+                                after(PAUSE, () -> restartWhenParked(each, looks - 1));
+                            } else {
+                                run(Objects.requireNonNull(each.replicated));
+                            }
+                        },
+                        actor);
     }
 
     private CompletionStage<Boolean> stop(HostedReplica each) {
@@ -373,9 +398,10 @@ final class ApplicationGroups {
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
         each.actor.tell(new RaftActor.Freeze(frozen, seals));
         after(ANSWER, () -> frozen.cancel(false));
+        boolean isCurrent = each.hearsLeader() || each.isOnlyVoter();
         List<ReplicaSet> voters = List.of(each.configuration.voters());
         return frozen.thenApply(state -> new State(
-                        name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), true))
+                        name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), isCurrent))
                 .exceptionallyComposeAsync(
                         notNow -> last
                                 ? stop(each).thenCompose(stopped -> read(name))
@@ -387,7 +413,7 @@ final class ApplicationGroups {
         return withLog(name, () -> logs.read(name))
                 .handleAsync(
                         (state, failure) -> {
-                            if (state == null) {
+                            if (state == null && host.isRunning()) {
                                 LOG.error("a log cannot be read: group={}", name, GroupClient.causeOf(failure));
                             }
                             return state == null ? State.none(name) : state;
@@ -431,7 +457,9 @@ final class ApplicationGroups {
         return give(state, content).thenCompose(isDone -> {
             CompletableFuture<Boolean> later = new CompletableFuture<>();
             if (!isDone && host.isRunning()) {
-                after(PAUSE, () -> giveUntilDone(state, content).thenAccept(later::complete));
+                // Nodes that keep each other out of a small store try again at different times.
+                Duration pause = PAUSE.plusMillis(Math.floorMod(state.log().replica(), 2 * PAUSE.toMillis()));
+                after(pause, () -> giveUntilDone(state, content).thenAccept(later::complete));
             }
             return isDone ? CompletableFuture.completedStage(true) : later;
         });

@@ -10,6 +10,7 @@ import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,8 +118,13 @@ public final class BackupCollector {
                 });
     }
 
-    /** The store, with what it says about the groups of applications. */
-    private record Known(FrozenGroup store, List<String> founded, Map<String, Parking> parked) {
+    /**
+     * The store, with what it says about the groups of applications.
+     *
+     * @param given the best logs of groups that are not parked, which a restore would forget
+     */
+    private record Known(
+            FrozenGroup store, List<String> founded, Map<String, Parking> parked, Map<String, State> given) {
 
         static Known in(FrozenGroup frozen, Store store, long cluster) {
             Bytes founders = GroupBootstrap.founders();
@@ -130,7 +137,31 @@ public final class BackupCollector {
                 find(store, KeyRange.single(ParkedGroup.key(group)))
                         .forEach(entry -> parked.put(group, ParkedGroup.of(entry, cluster)));
             }
-            return new Known(frozen, founded, parked);
+            Map<String, State> given = new TreeMap<>();
+            parked.forEach((group, parking) -> {
+                if (parking.parts() > 0 && !parking.isParked()) {
+                    given.put(group, bestLog(new ParkedGroup(group, 0, parking), store));
+                }
+            });
+            return new Known(frozen, founded, parked, given);
+        }
+
+        private static State bestLog(ParkedGroup group, Store store) {
+            List<byte[]> parts = group.partKeys().stream()
+                    .map(key -> find(store, KeyRange.single(key)).get(0).value().toArray())
+                    .toList();
+            Parking.Log best = group.parking().best();
+            long snapshotIndex = best.index() - GroupImage.countEntries(GroupImage.chunks(parts));
+            FrozenGroup frozen = new FrozenGroup(group.name(), snapshotIndex, best.term(), 0, GroupImage.chunks(parts));
+            return new State(group.name(), frozen, best, false);
+        }
+
+        /** Returns the most advanced state of each group. */
+        Collection<State> bestOf(List<State> ofNode) {
+            Map<String, State> best = new TreeMap<>(given);
+            ofNode.forEach(each ->
+                    best.merge(each.group(), each, (kept, own) -> kept.log().isAheadOf(own.log()) ? kept : own));
+            return best.values();
         }
 
         private static List<KeyValue> find(Store store, KeyRange range) {
@@ -143,7 +174,7 @@ public final class BackupCollector {
         List<FrozenGroup> groups = new ArrayList<>(List.of(known.store()));
         Set<String> missing = new TreeSet<>(known.founded());
         Set<String> outdated = new TreeSet<>();
-        for (State each : states) {
+        for (State each : known.bestOf(states)) {
             FrozenGroup frozen = each.frozen();
             if (frozen != null
                     && !known.parked().getOrDefault(each.group(), Parking.NONE).replaces(each.log())) {

@@ -159,17 +159,22 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    /** Sets the log of a group aside if it was given to the store, or is outdated. */
-    void setAsideIfRetired(String group, Parking parking) {
+    /** Sets the log of a group aside if the group has gone on without it. */
+    void setAsideIfReplaced(String group, Parking parking) {
         if (exists(group)) {
             boolean isOutdated;
             try (SegmentedLog log = open(group, SegmentedLog.identity(directory.logDisk(group)))) {
-                isOutdated = parking.retires(endOf(log, List.of()));
+                isOutdated = parking.replaces(endOf(log, List.of()));
             }
             if (isOutdated) {
                 directory.setGroupAside(group);
             }
         }
+    }
+
+    /** Returns the replica whose log of a group this node has; 0 if it has none. */
+    long replicaOf(String group) {
+        return exists(group) ? SegmentedLog.identity(directory.logDisk(group)).replicaId() : 0;
     }
 
     /** Replaces the log of a group by that of its only voter. Returns the id of that replica. */

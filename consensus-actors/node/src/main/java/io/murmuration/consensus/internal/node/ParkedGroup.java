@@ -45,8 +45,10 @@ record ParkedGroup(String name, long revision, Parking parking) {
         return Parking.decode(entry.value().toArray()).in(cluster);
     }
 
-    private Bytes partKey(long replica, int part) {
-        return key(name).concat(Bytes.of("#" + Long.toHexString(replica) + "/" + part));
+    private Bytes partKey(Parking.Log log, int part) {
+        return key(name)
+                .concat(Bytes.of(
+                        "#" + Long.toHexString(log.replica()) + "/" + log.term() + "/" + log.index() + "/" + part));
     }
 
     /** Gives a log, whose content is a {@link GroupImage}. */
@@ -59,7 +61,7 @@ record ParkedGroup(String name, long revision, Parking parking) {
         CompletionStage<Long> written = CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
             int from = part * PART_BYTES;
-            Bytes key = partKey(log.replica(), part);
+            Bytes key = partKey(log, part);
             written = written.thenCompose(before -> {
                 byte[] value = Arrays.copyOfRange(content, from, Math.min(content.length, from + PART_BYTES));
                 return change(kv, Stream.of(new Op.Put(key, Bytes.wrap(value), 0, false)));
@@ -68,9 +70,9 @@ record ParkedGroup(String name, long revision, Parking parking) {
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
     }
 
-    private List<Bytes> partKeys() {
+    List<Bytes> partKeys() {
         return IntStream.range(0, parking.parts())
-                .mapToObj(part -> partKey(parking.best().replica(), part))
+                .mapToObj(part -> partKey(parking.best(), part))
                 .toList();
     }
 

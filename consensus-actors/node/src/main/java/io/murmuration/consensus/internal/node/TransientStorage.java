@@ -10,6 +10,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
@@ -175,8 +176,9 @@ final class TransientStorage {
         GenerationNote before = directory.note();
         directory.nextNote(claim.note());
         try {
-            ClusterRecovery.Recovered done =
-                    ClusterRecovery.recover(directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()));
+            ClusterRecovery.Recovered done = ClusterRecovery.recover(
+                            directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()), groupsOfBackup())
+                    .recovered();
             deleteOldAside();
             GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
             if (kind == GenerationNote.Kind.SEALED) {
@@ -192,6 +194,21 @@ final class TransientStorage {
             return new Built(null, loss, wallMicros);
         } finally {
             directory.nextNote(GenerationNote.RESTORED);
+        }
+    }
+
+    /** This node may lack a group of an application, or have an old log of it. */
+    private @Nullable LatestBackup groupsOfBackup() {
+        try {
+            return backups != null && directory.standing() instanceof Standing.Initialised former
+                    ? backups.latest(former.clusterId())
+                            .filter(found -> found.summary().groups().size() > 1)
+                            .map(LatestBackup::withoutStore)
+                            .orElse(null)
+                    : null;
+        } catch (IOException e) {
+            LOG.warn("only the groups of this node continue, as no backup can be read: reason={}", e.getMessage());
+            return null;
         }
     }
 
