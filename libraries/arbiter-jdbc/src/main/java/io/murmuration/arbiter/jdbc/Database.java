@@ -307,7 +307,7 @@ final class Database {
                         createTables(connection);
                     }
                     T result = work.with(connection);
-                    // A switchover leaves connections open, and some users may write in spite of it.
+                    // A switchover leaves connections open, and some users may still write.
                     if (seconds == RECORD_SECONDS && Dialect.of(connection) == Dialect.MARIADB) {
                         requirePrimary(connection);
                     }

@@ -306,9 +306,8 @@ class TransientGroupsTest {
 
     @Test
     void aReplicaThatContinuesTheStoreTakesTheGroupsThatItLacksFromTheBackup() {
-        try (Platform platform = new Platform(
-                "transient = on\nexpect = 1\nbackup.every = 3 s\narbiter { lease = 10 s, wait-for-voters = 5 s, url = \""
-                        + folder + "\" }")) {
+        String arbiter = "arbiter { lease = 10 s, wait-for-voters = 5 s, url = \"" + folder + "\" }";
+        try (Platform platform = new Platform("transient = on\nexpect = 1\nbackup.every = 3 s\n" + arbiter)) {
             Instance first = startAndWrite(platform);
             List<Instance> others = platform.start(2);
             platform.await("three vote", () -> platform.voters().size() == 3);

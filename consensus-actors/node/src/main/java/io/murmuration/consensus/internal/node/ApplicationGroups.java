@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the groups of applications on a {@link ReplicaHost}, and keeps the state of those that do
- * not run: it is in the node's backups, and a transient node {@linkplain Parking gives} the store the
- * logs that would end with it. Only the node's actor uses it.
+ * not run: it is in the node's backups, and a transient node {@linkplain Parking gives} the store
+ * the logs that would end with it. Only the node's actor uses it.
  */
 final class ApplicationGroups {
 
@@ -326,8 +326,8 @@ final class ApplicationGroups {
             if (looks == LOOKS_UNTIL_TOLD) {
                 LOG.error(
                         "the store answers, but this group has no leader: group={} advice=\"call run on the nodes that"
-                                + " have its log; if most of its voters are gone for good, restore a backup that has the"
-                                + " group, or use another name\"",
+                                + " have its log; if most of its voters are gone for good, restore a backup that has"
+                                + " the group, or use another name\"",
                         each.name);
             }
             watch(each, term, looks + 1);
