@@ -153,7 +153,7 @@ final class Watchdog implements AutoCloseable {
 
     private void awaitFamily(long nanos) throws InterruptedException {
         long began = System.nanoTime();
-        // A process that is killed stays visible while nobody reaps it, as in some containers.
+        // A killed process counts as alive until it is reaped, and some containers never reap.
         while (family.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - began < nanos) {
             if (swept.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                 return;
