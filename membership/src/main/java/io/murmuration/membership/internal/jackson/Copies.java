@@ -236,6 +236,18 @@ public final class Copies {
         return all.hasCharacteristics(Spliterator.SORTED) ? Optional.of(all) : Optional.empty();
     }
 
+    /** The JDK does not tell, so a clone is tried. A subclass gets its order from its constructor. */
+    @SuppressWarnings("unchecked") // the clone is emptied first
+    private static boolean isInAccessOrder(Object map) {
+        if (map.getClass() != LinkedHashMap.class) {
+            return false;
+        }
+        Map<Object, Object> trial = (Map<Object, Object>) ((LinkedHashMap<?, ?>) map).clone();
+        trial.clear();
+        List.of(1, 2, 1).forEach(key -> trial.put(key, key));
+        return trial.keySet().iterator().next().equals(2);
+    }
+
     private static Change ofClass(Object original, Object copy, String remedy) {
         return Change.of("a " + original.getClass().getName() + " is read as a "
                 + copy.getClass().getName() + "; " + remedy);
@@ -253,6 +265,9 @@ public final class Copies {
             return Change.of("it is no longer sorted; declare it as TreeMap or TreeSet, or sort it in the constructor");
         } else if (orderOf(original) != orderOf(copy)) {
             return Change.of("a comparator is not stored; use the natural order, or set it in the constructor");
+        } else if (isInAccessOrder(original) && !isInAccessOrder(copy)) {
+            return Change.of("the access order of a LinkedHashMap is not stored; remove and put an entry to move it"
+                    + " to the end");
         } else if (original instanceof BlockingQueue<?> queue
                 && queue.remainingCapacity() != ((BlockingQueue<?>) copy).remainingCapacity()) {
             return Change.of("the capacity of a queue is not stored; use an ArrayDeque");

@@ -178,6 +178,7 @@ class CopiesTest {
                 Arguments.of(new Document(node().put("price", new BigDecimal("0.12345678901234567890123"))), "format"),
                 Arguments.of(new Document(node().putPOJO("id", new UUID(1, 2))), "format"),
                 Arguments.of(new Hashes(withoutEquals(9, i -> i == 4 ? List.of(4L) : List.of(i))), "with its class"),
+                Arguments.of(new Plain(new LinkedHashMap<>(4, 1, true)), "access order"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
                 Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),
                 Arguments.of(new Keys(new IdentityHashMap<>()), "identity"),
