@@ -25,13 +25,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The state of a cluster at one moment: the store, and those groups of applications of which the
- * node has a replica. {@link Coordination#backup} returns it, to be written once. {@link #restore}
- * creates a new cluster from a written backup.
+ * The state of a cluster: the store and the groups of applications, each at one moment. {@link
+ * Coordination#backup} returns it, to be written once. {@link #restore} creates a new cluster from
+ * a written backup.
  */
 public final class Backup {
 
@@ -43,8 +44,8 @@ public final class Backup {
      * @param taken by that node's wall clock
      * @param current whether it includes everything that was acknowledged before it was requested;
      *     false if no majority answered, or if it has an earlier state of a missing group
-     * @param missing groups whose present state the node could not provide. The backup has an
-     *     earlier state of those that the node has a log of, and does not run
+     * @param missing groups whose present state neither the node nor a leader could provide. The
+     *     backup has an earlier state of those that the node has a log of, and does not run
      */
     public record Head(long clusterId, String node, Instant taken, boolean current, List<String> missing) {
 
@@ -85,6 +86,24 @@ public final class Backup {
     public Backup(Head head, List<FrozenGroup> groups) {
         this.head = head;
         this.groups = groups;
+    }
+
+    /**
+     * Returns this backup with the present state of a group that it misses.
+     *
+     * @param isStoreCurrent whether a majority of the store has answered
+     */
+    @InternalApi
+    public Backup with(FrozenGroup found, boolean isStoreCurrent) {
+        List<FrozenGroup> all = new ArrayList<>(groups);
+        all.removeIf(each -> each.group().equals(found.group()));
+        all.add(found);
+        // Two backups of the same state have equal positions.
+        all.subList(1, all.size()).sort(Comparator.comparing(FrozenGroup::group));
+        List<String> missing = new ArrayList<>(head.missing());
+        missing.remove(found.group());
+        boolean current = isStoreCurrent && all.stream().noneMatch(each -> missing.contains(each.group()));
+        return new Backup(new Head(head.clusterId(), head.node(), head.taken(), current, missing), all);
     }
 
     public Head head() {

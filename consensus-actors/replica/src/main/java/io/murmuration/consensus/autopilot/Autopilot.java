@@ -42,6 +42,7 @@ public final class Autopilot {
 
     private final GroupView groupView;
     private final Goal goal;
+    private final boolean onlyReplaces;
     private final List<ReplicaInfo> voters = new ArrayList<>();
     private final List<ReplicaInfo> learners = new ArrayList<>();
     private final List<ReplicaInfo> spares = new ArrayList<>();
@@ -49,9 +50,10 @@ public final class Autopilot {
     private final List<String> notes = new ArrayList<>();
     private String reason = "";
 
-    private Autopilot(GroupView groupView, Goal goal) {
+    private Autopilot(GroupView groupView, Goal goal, boolean onlyReplaces) {
         this.groupView = groupView;
         this.goal = goal;
+        this.onlyReplaces = onlyReplaces;
         for (ReplicaInfo replicaInfo : groupView.replicaInfos()) {
             (replicaInfo.voter() ? voters : learners).add(replicaInfo);
         }
@@ -67,7 +69,15 @@ public final class Autopilot {
 
     /** Returns the next step. */
     public static Decision decide(GroupView groupView, Goal goal) {
-        return new Autopilot(groupView, goal).decide();
+        return new Autopilot(groupView, goal, false).decide();
+    }
+
+    /**
+     * Returns the next step for a group whose voters others choose: it only replaces or removes
+     * replicas that have been absent for too long.
+     */
+    static Decision replace(GroupView groupView, Goal goal) {
+        return new Autopilot(groupView, goal, true).decide();
     }
 
     private Decision decide() {
@@ -92,10 +102,16 @@ public final class Autopilot {
         return new Decision(
                 step,
                 said,
-                groupView.isAnyLeaving() ? List.of() : new HealthWarnings(groupView, goal, zones).list(step != null));
+                onlyReplaces || groupView.isAnyLeaving()
+                        ? List.of()
+                        : new HealthWarnings(groupView, goal, zones).list(step != null));
     }
 
     private @Nullable Step step() {
+        if (onlyReplaces) {
+            Step replacing = replaceAbsent();
+            return replacing == null ? forget() : replacing;
+        }
         Step step = relieve();
         step = step == null ? shrink() : step;
         step = step == null ? replaceAbsent() : step;
@@ -192,7 +208,7 @@ public final class Autopilot {
         for (ReplicaInfo voter : away) {
             String since = voter.name() + " has been away for " + Durations.text(voter.absentNanos());
             ReplicaInfo spare = bestSpare(voter);
-            ReplicaInfo heir = voter.tenure().leaves() ? heir(voter) : null;
+            ReplicaInfo heir = voter.tenure().leaves() && !onlyReplaces ? heir(voter) : null;
             if (heir != null && isSafe(leave(heir.replica(), voter))) {
                 return because(
                         leave(heir.replica(), voter),

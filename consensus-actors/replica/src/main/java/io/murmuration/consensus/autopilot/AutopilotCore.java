@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the voters of the store's group, or of another group on transient nodes. Single-threaded.
+ * Manages the voters of a group. In that of an application on nodes with volumes, it only replaces
+ * absent ones. Single-threaded.
  *
  * <p>Every replica has one, which tracks which replicas are absent. That of the leader also lets
  * {@link Autopilot} choose the next step, runs it and reports it. There is one step at a time.
@@ -235,10 +236,11 @@ public final class AutopilotCore {
     }
 
     private void act(GroupStatus status, @Nullable String paused) {
+        boolean chooses = group.isStore() || goal.isTransient();
         GroupView groupView = GroupView.of(status, node.view(), absenceTracker, goal, group.isStore())
-                .following(node.votersOfStore());
-        hurries = paused == null && groupView.isAnyLeaving();
-        Decision decision = Autopilot.decide(groupView, goal);
+                .following(chooses ? node.votersOfStore() : List.of());
+        hurries = chooses && paused == null && groupView.isAnyLeaving();
+        Decision decision = chooses ? Autopilot.decide(groupView, goal) : Autopilot.replace(groupView, goal);
         Step step = decision.step();
         // A learner that is catching up may be promoted with the next tick.
         restTicks = decision.restTicks(status.replicas().stream().allMatch(ReplicaStatus::active)

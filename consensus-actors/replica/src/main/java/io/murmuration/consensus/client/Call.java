@@ -252,6 +252,7 @@ abstract sealed class Call {
             return !(request instanceof Request.Query
                     || request instanceof Request.DescribeSession
                     || request instanceof Request.ListSessions
+                    || request instanceof Request.CopyState
                     || request instanceof Request.DescribeGroup);
         }
     }

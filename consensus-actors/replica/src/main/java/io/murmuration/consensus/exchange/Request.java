@@ -163,6 +163,16 @@ public sealed interface Request {
     /** Reads the group's status as seen by the replica that answers. */
     record DescribeGroup(long id) implements Request {}
 
+    /**
+     * Reads a part of the state of an application's group, for a backup. Linearizable. The body of
+     * the answer has the term, the version and the size of the state, and then the part. Known to
+     * replicas of feature level 16 and later.
+     *
+     * @param index 0 for the first part, and then that of its answer
+     * @param offset the number of bytes that were read
+     */
+    record CopyState(long id, long index, long offset) implements Request {}
+
     /** Transfers leadership to {@code replica}. */
     record TransferLeader(long id, long replica) implements Request {}
 

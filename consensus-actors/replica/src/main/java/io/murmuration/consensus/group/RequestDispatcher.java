@@ -36,6 +36,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     final LocalReads localReads;
     final ReconfigurationHandler membership;
     final LeadershipTransfer leadershipTransfer;
+    final BackupCopy backupCopy;
     private final QueryExecutor queryExecutor;
     private final ReplicaContext context;
     private final WatchService watches;
@@ -50,6 +51,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         this.context = context;
         this.watches = watches;
         users = new UserRequests(context, watches);
+        backupCopy = new BackupCopy(context);
         this.confirmations = confirmations;
         sessions = new SessionHandler(context);
         quota = new WriteAdmission(context);
@@ -148,7 +150,9 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
             // A deposed leader must not confirm a renewal: its successor knows nothing of it, and
             // would expire the session while the client relies on it (S-7).
             reads.take(origin, keepAlive, false);
-        } else if (request instanceof Request.DescribeSession || request instanceof Request.ListSessions) {
+        } else if (request instanceof Request.DescribeSession
+                || request instanceof Request.ListSessions
+                || request instanceof Request.CopyState) {
             reads.take(origin, request, false);
         } else {
             dispatchRare(origin, request);
@@ -231,6 +235,8 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
             sessions.answer(origin, keepAlive);
         } else if (request instanceof Request.DescribeSession describe) {
             sessions.describe(origin, describe);
+        } else if (request instanceof Request.CopyState copy) {
+            backupCopy.answer(origin, copy);
         } else {
             sessions.list(origin, request.id());
         }

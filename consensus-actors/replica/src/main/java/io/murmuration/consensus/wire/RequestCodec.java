@@ -8,6 +8,7 @@ import io.murmuration.consensus.exchange.Request.AsUser;
 import io.murmuration.consensus.exchange.Request.CancelWatch;
 import io.murmuration.consensus.exchange.Request.CloseSession;
 import io.murmuration.consensus.exchange.Request.Command;
+import io.murmuration.consensus.exchange.Request.CopyState;
 import io.murmuration.consensus.exchange.Request.Decommission;
 import io.murmuration.consensus.exchange.Request.DescribeAutopilot;
 import io.murmuration.consensus.exchange.Request.DescribeGroup;
@@ -99,6 +100,7 @@ final class RequestCodec {
             case WireNumbers.RESEAT -> new Reseat(id, in.i8(), in.i8(), in.i8());
             case WireNumbers.DESCRIBE_AUTOPILOT -> new DescribeAutopilot(id);
             case WireNumbers.DECOMMISSION -> new Decommission(id);
+            case WireNumbers.COPY_STATE -> new CopyState(id, in.i8(), in.i8());
             case WireNumbers.RECOVER -> {
                 int step = in.u1();
                 in.check(step < STEPS.size(), "unknown step of a recovery, probably of a newer release");
@@ -154,6 +156,9 @@ final class RequestCodec {
         if (request instanceof Recover) {
             return WireNumbers.RECOVER;
         }
+        if (request instanceof CopyState) {
+            return WireNumbers.COPY_STATE;
+        }
         if (request instanceof Decommission) {
             return WireNumbers.DECOMMISSION;
         }
@@ -194,6 +199,9 @@ final class RequestCodec {
             out.i8(reseat.promote());
             out.i8(reseat.demote());
             out.i8(reseat.remove());
+        } else if (request instanceof CopyState copy) {
+            out.i8(copy.index());
+            out.i8(copy.offset());
         } else if (request instanceof Recover recover) {
             out.u1(STEPS.indexOf(recover.step()));
             out.i8(recover.cluster());

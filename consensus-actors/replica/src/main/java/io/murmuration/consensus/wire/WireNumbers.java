@@ -45,6 +45,7 @@ final class WireNumbers {
     static final int AS_USER = 49;
     static final int DECOMMISSION = 50;
     static final int RECOVER = 51;
+    static final int COPY_STATE = 52;
 
     static final int DONE = 64;
     static final int FAILED = 65;
@@ -67,7 +68,7 @@ final class WireNumbers {
     }
 
     static boolean isRequest(int kind) {
-        return kind >= COMMAND && kind <= RECOVER;
+        return kind >= COMMAND && kind <= COPY_STATE;
     }
 
     static boolean isAnswer(int kind) {

@@ -63,6 +63,9 @@ class PacketCodecGoldenTest {
                 01 31 0000000000000011 0000000000000001 0003 616e6e 0000 0001 68
                 22 0000000000000001 0000000000000002
                 """);
+        golden(
+                new Packet.Ask(0x11, new Request.CopyState(1, 2, 3)),
+                "01 34 0000000000000011 0000000000000001 0000000000000002 0000000000000003");
         golden(new Packet.Answer(0x11, new Response.Done(1, 2, 3, new byte[] {4})), """
                 01 40 0000000000000011 0000000000000001 0000000000000002 0000000000000003
                 00000001 04
@@ -90,6 +93,7 @@ class PacketCodecGoldenTest {
                                 && (ask.request() instanceof Request.AsUser
                                         || (ask.request() instanceof Request.Command command && command.inOrder())
                                         || ask.request() instanceof Request.Recover
+                                        || ask.request() instanceof Request.CopyState
                                         || ask.request() instanceof Request.Decommission));
                 if (!isLater) {
                     sum.update(encode(packet));

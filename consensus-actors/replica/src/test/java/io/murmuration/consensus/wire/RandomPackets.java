@@ -75,6 +75,7 @@ final class RandomPackets {
         packets.add(new Packet.Ask(number(), new Request.Decommission(number())));
         packets.add(new Packet.Ask(number(), new Request.Recover(number(), Request.Recover.Step.FOUND, number())));
         packets.add(new Packet.Ask(number(), new Request.Command(number(), number(), count(), count(), bytes(), true)));
+        packets.add(new Packet.Ask(number(), new Request.CopyState(number(), number(), number())));
         return packets;
     }
 

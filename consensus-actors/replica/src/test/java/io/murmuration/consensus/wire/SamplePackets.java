@@ -99,6 +99,7 @@ final class SamplePackets {
                 new Request.Reseat(1, 2, 3, 4),
                 new Request.DescribeAutopilot(1),
                 new Request.Decommission(1),
+                new Request.CopyState(1, 2, 3),
                 new Request.Recover(1, Request.Recover.Step.HOLD, 2),
                 new Request.AsUser(new Caller("ann", "5eed", "10.0.0.9"), new Request.CloseSession(1, 2)));
     }

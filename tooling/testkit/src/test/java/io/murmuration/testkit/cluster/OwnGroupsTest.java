@@ -2,7 +2,9 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
@@ -11,6 +13,9 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.log.MemoryDirectory;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -18,9 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups of applications after damage to a replica, or without space in the store. */
+/** Groups of applications after the loss of a replica, in backups, and without space in the store. */
 @Tag("cluster")
 class OwnGroupsTest {
+
+    private static final String THREE_VOTE =
+            "murmuration.consensus { autopilot.absence = 10 s, expect = 3, initial-members = [node-1, node-2, node-3] }";
 
     private static List<String> voters(Cluster cluster, ReplicatedGroup<?, ?> group) {
         GroupStatus status = cluster.await(group.admin().status());
@@ -97,6 +105,99 @@ class OwnGroupsTest {
                     "another replica votes",
                     () -> voters(cluster, group).equals(all) && replicaOf(cluster, group, old) != before);
             assertThat(cluster.await(own.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+        }
+    }
+
+    private static ReplicatedGroup<String, String> runOnAll(Cluster cluster) {
+        cluster.nodes().forEach(node -> node.coordination().run(Memo.REPLICATED));
+        ReplicatedGroup<String, String> group = cluster.node(1).coordination().ask(Memo.REPLICATED);
+        cluster.await("three vote", () -> voters(cluster, group).size() == 3);
+        cluster.await(group.apply("kept"));
+        cluster.time().advance(Duration.ofSeconds(5));
+        return group;
+    }
+
+    @Test
+    void aVoterThatStaysAwayIsReplacedSoThatAnotherOneMayFail() {
+        try (Cluster cluster = Cluster.start(new ClusterSettings(5, 1, THREE_VOTE))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            List<String> first = voters(cluster, group);
+
+            for (Node lost : cluster.nodes().subList(1, 5).stream()
+                    .filter(node -> first.contains(node.name()))
+                    .limit(2)
+                    .toList()) {
+                cluster.faults().crash(lost);
+                cluster.time().advance(Duration.ofSeconds(40));
+            }
+
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+            assertThat(voters(cluster, group)).hasSize(3);
+        }
+    }
+
+    @Test
+    void votersThatAPersonHasChosenStay() {
+        try (Cluster cluster = Cluster.start(new ClusterSettings(4, 1, THREE_VOTE))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            List<String> first = voters(cluster, group);
+            Node fourth = cluster.nodes().stream()
+                    .filter(node -> !first.contains(node.name()))
+                    .findFirst()
+                    .orElseThrow();
+
+            cluster.await(group.admin().promote(replicaOf(cluster, group, fourth)));
+            cluster.time().advance(Duration.ofSeconds(40));
+
+            assertThat(voters(cluster, group)).hasSize(4);
+        }
+    }
+
+    @Test
+    void backupsAtOnceHaveALargeGroupThatRunsOnlyElsewhere() throws IOException {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Replicated<String, String> large = Replicated.of("memo", Padded::new, Memo.REPLICATED.codec());
+            ReplicatedGroup<String, String> group =
+                    cluster.node(3).coordination().run(large);
+            cluster.await(group.apply("kept"));
+
+            for (var taken : List.of(
+                    cluster.node(1).coordination().backup(),
+                    cluster.node(2).coordination().backup())) {
+                ByteArrayOutputStream file = new ByteArrayOutputStream();
+                cluster.await(taken).writeTo(file);
+                Backup.Summary backup = Backup.verify(new ByteArrayInputStream(file.toByteArray()));
+
+                assertThat(backup.head().missing()).isEmpty();
+                assertThat(backup.head().current()).isTrue();
+                assertThat(backup.groups().get(1).version()).isOne();
+                assertThat(backup.bytes()).isGreaterThan(Padded.BYTES);
+            }
+        }
+    }
+
+    private static final class Padded implements Replicated.Machine<String, String> {
+
+        static final int BYTES = 9 << 20;
+
+        @Override
+        public String apply(String command) {
+            return command;
+        }
+
+        @Override
+        public String answer(String question) {
+            return question;
+        }
+
+        @Override
+        public byte[] snapshot() {
+            return new byte[BYTES];
+        }
+
+        @Override
+        public void restore(byte[] snapshot) {
+            assertThat(snapshot).hasSize(BYTES);
         }
     }
 

@@ -387,20 +387,34 @@ class TransientGroupsTest {
     }
 
     @Test
-    void aBackupNamesAGroupThatRunsOnlyElsewhere() {
+    void aScheduledBackupHasAGroupThatRunsOnlyElsewhere() {
         try (Platform platform = platform()) {
-            startAndWrite(platform);
-            Instance other = platform.start(1).get(0);
-            platform.pass(A_WHILE);
+            platform.start(1);
+            write(platform, platform.start(1).get(0), "kept");
+            platform.pass(A_WHILE.multipliedBy(2));
+            platform.stop(platform.start(1));
+            platform.crash(platform.running);
 
-            Backup backup = platform.await(other.coordination.backup());
-
-            assertThat(backup.head().missing()).containsExactly("memo");
+            assertThat(read(platform, platform.start(1).get(0))).isEqualTo("kept");
         }
     }
 
     @Test
-    void aBackupNamesAGroupThatHasGoneOnWithoutItsNode() {
+    void votersThatGiveTheirLogsAtOnceGetThroughAStoreWithRoomForOne() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1\nstore.quota = 1 MiB")) {
+            List<Instance> three = threeVoters(platform);
+            write(platform, three.get(0), "x".repeat(800_000));
+            platform.pass(A_WHILE);
+            platform.crash(three);
+            three.forEach(platform::restart);
+            platform.pass(Duration.ofSeconds(90));
+
+            assertThat(read(platform, platform.start(1).get(0))).hasSize(800_000);
+        }
+    }
+
+    @Test
+    void aBackupNamesAGroupThatHasGoneOnWithoutItsNodeAndHasNoLeader() {
         try (Platform platform = platform()) {
             Instance first = startAndWrite(platform);
             List<Instance> others = platform.start(2);
@@ -411,9 +425,13 @@ class TransientGroupsTest {
             Instance returned = platform.restart(first);
             platform.await(returned.joined);
             write(platform, others.get(0), "later");
+            assertThat(platform.await(returned.coordination.backup()).head().current())
+                    .isTrue();
+            platform.crash(others.subList(0, 1));
 
             Backup backup = platform.await(returned.coordination.backup());
 
+            assertThat(backup.head().current()).isFalse();
             assertThat(backup.positions()).extracting(Backup.Group::name).contains("memo");
             assertThat(backup.head().missing()).containsExactly("memo");
         }

@@ -20,8 +20,9 @@ public final class StackSeeds extends SeedSimulator {
     private static final EnumSet<RaftMessage.Kind> NEVER_SENT = EnumSet.of(
             RaftMessage.Kind.PROPOSE, RaftMessage.Kind.TRANSFER_LEADERSHIP, RaftMessage.Kind.STORAGE_APPENDED);
 
-    /** A node answers these above its groups, and the simulator has groups only. */
-    private static final Set<Class<?>> OF_NODE = Set.of(Request.Decommission.class, Request.Recover.class);
+    /** These are for a node or the group of an application, and the simulator has only the store. */
+    private static final Set<Class<?>> ELSEWHERE =
+            Set.of(Request.Decommission.class, Request.Recover.class, Request.CopyState.class);
 
     public StackSeeds() {
         super("stack", 150);
@@ -41,7 +42,7 @@ public final class StackSeeds extends SeedSimulator {
         put(figures, tally, "message_", EnumSet.complementOf(NEVER_SENT));
         for (Class<?> sealed : List.of(Request.class, Response.class)) {
             for (Class<?> kind : sealed.getPermittedSubclasses()) {
-                if (sealed.isAssignableFrom(kind) && !OF_NODE.contains(kind)) {
+                if (sealed.isAssignableFrom(kind) && !ELSEWHERE.contains(kind)) {
                     String prefix = sealed.getSimpleName().toLowerCase(Locale.ROOT) + "_";
                     figures.put(prefix + kind.getSimpleName(), tally.get(kind));
                 }

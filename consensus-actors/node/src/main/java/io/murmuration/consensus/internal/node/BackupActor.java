@@ -156,8 +156,8 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             LOG.info("backup written: file={} revision={}", file, backup.revision());
             if (!backup.head().missing().isEmpty()) {
                 LOG.warn(
-                        "the backup lacks groups, or their latest writes: groups={} advice=\"call run on every node"
-                                + " that may lead the store\"",
+                        "the backup lacks groups, or their latest writes: groups={} advice=\"call run on most of the"
+                                + " nodes that have their logs\"",
                         backup.head().missing());
             }
             dueNanos = parts.timing().nowNanos() + parts.every().toNanos();

@@ -17,6 +17,7 @@ import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
+import io.murmuration.consensus.wire.GroupId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,23 +26,29 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the state of a node's groups for a {@link Backup}. */
+/** Collects a {@link Backup} from a node's replicas, and from the leaders of other groups. */
 public final class BackupCollector {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupCollector.class);
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration PATIENCE = Duration.ofSeconds(7);
+
+    /** Another backup or an election interrupts the copy of a group. */
+    private static final int TRIES = 5;
 
     /**
      * The cluster and the node of a backup.
@@ -51,12 +58,17 @@ public final class BackupCollector {
     record Place(long clusterId, String node) {}
 
     private final Consumer<ReplicaHostCommand> node;
+    private final GroupClient store;
     private final Timing timing;
     private final CompletableFuture<Backup> outcome = new CompletableFuture<>();
     private long revision;
 
-    private BackupCollector(Consumer<ReplicaHostCommand> node, Timing timing) {
+    /** What there is so far; null until the node has returned its state. */
+    private final AtomicReference<@Nullable Backup> collected = new AtomicReference<>();
+
+    private BackupCollector(Consumer<ReplicaHostCommand> node, GroupClient store, Timing timing) {
         this.node = node;
+        this.store = store;
         this.timing = timing;
     }
 
@@ -65,12 +77,12 @@ public final class BackupCollector {
      * call. Without a majority, returns the state as it is.
      */
     public static CompletionStage<Backup> ask(Kv kv, Consumer<ReplicaHostCommand> node, Timing timing) {
-        BackupCollector freezing = new BackupCollector(node, timing);
+        BackupCollector freezing = new BackupCollector(node, kv.client(), timing);
         kv.within(ANSWER).status().whenComplete((status, failure) -> {
             freezing.revision = failure == null ? status.revision() : 0;
             freezing.ask(failure == null);
         });
-        Runnable callOff = timing.after(ANSWER.plus(PATIENCE), () -> freezing.outcome.completeExceptionally(late()));
+        Runnable callOff = timing.after(ANSWER.plus(PATIENCE), freezing::finish);
         return freezing.outcome.whenComplete((backup, failure) -> callOff.run());
     }
 
@@ -82,11 +94,47 @@ public final class BackupCollector {
             if (failure != null) {
                 outcome.completeExceptionally(refusal(failure));
             } else if (backup.revision() >= revision) {
-                outcome.complete(backup);
+                addOthers(backup, current);
             } else if (!outcome.isDone()) {
                 timing.after(PAUSE, () -> ask(current));
             }
         });
+    }
+
+    private void addOthers(Backup ofNode, boolean current) {
+        collected.set(ofNode);
+        CompletableFuture<?>[] others = ofNode.head().missing().stream()
+                .map(name -> fetch(name, TRIES)
+                        .thenAccept(found -> add(found, current))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        CompletionStage<Void> all = CompletableFuture.allOf(others);
+        all.whenComplete((done, failure) -> finish());
+    }
+
+    private CompletionStage<FrozenGroup> fetch(String name, int tries) {
+        GroupClient group = new GroupClient(GroupId.of(name), store.client(), ANSWER, store.timing());
+        return RemoteState.read(name, group).exceptionallyCompose(failure -> {
+            CoordinationException why = GroupClient.reasonOf(failure);
+            if (tries > 1 && why.reason() != Reason.DEADLINE && !outcome.isDone()) {
+                return fetch(name, tries - 1);
+            }
+            LOG.info("no leader has given its state for the backup: group={} reason={}", name, why.getMessage());
+            return CompletableFuture.failedStage(why);
+        });
+    }
+
+    private void add(FrozenGroup found, boolean current) {
+        collected.updateAndGet(before -> Objects.requireNonNull(before).with(found, current));
+    }
+
+    private void finish() {
+        Backup backup = collected.get();
+        if (backup == null) {
+            outcome.completeExceptionally(late());
+        } else {
+            outcome.complete(backup);
+        }
     }
 
     /**

@@ -24,6 +24,7 @@ final class HostedReplica {
     final long replica;
 
     final ActorRef<RaftActor.Command> actor;
+    final ActorRef<AutopilotActor.Command> autopilot;
     final JoinRetry admission = new JoinRetry();
 
     /** Null for the store. */
@@ -40,21 +41,23 @@ final class HostedReplica {
     /** It was removed from the group, and has not been reported as a member again. */
     boolean out;
 
-    /** Null if its group chooses its voters by itself. */
-    @Nullable
-    ActorRef<AutopilotActor.Command> autopilot;
-
     Configuration configuration = Configuration.EMPTY;
     List<ReplicaAddress> addresses = List.of();
     GroupEvent.@Nullable LeaderChanged leader;
 
     private boolean unheard;
 
-    HostedReplica(String name, @Nullable Replicated<?, ?> replicated, long replica, ActorRef<RaftActor.Command> actor) {
+    HostedReplica(
+            String name,
+            @Nullable Replicated<?, ?> replicated,
+            long replica,
+            ActorRef<RaftActor.Command> actor,
+            ActorRef<AutopilotActor.Command> autopilot) {
         this.name = name;
         this.replicated = replicated;
         this.replica = replica;
         this.actor = actor;
+        this.autopilot = autopilot;
     }
 
     OwnReplica own() {

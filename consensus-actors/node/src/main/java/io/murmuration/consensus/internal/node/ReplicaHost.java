@@ -219,16 +219,17 @@ final class ReplicaHost {
         return LocalTree.get(context.getSystem());
     }
 
-    private ActorRef<AutopilotActor.Command> startAutopilot(HostedReplica each) {
+    private ActorRef<AutopilotActor.Command> startAutopilot(
+            String group, long replica, ActorRef<RaftActor.Command> actor) {
         ActorRef<CoordinationActor.Command> self = node();
         return context.spawnAnonymous(
                 AutopilotActor.create(new AutopilotActor.Parts(
                         settings.goal(),
                         storeCalls(),
-                        calls(each.name),
+                        calls(group),
                         clusterId,
-                        self(each.replica),
-                        each.actor,
+                        self(replica),
+                        actor,
                         () -> votersOfStore,
                         event -> self.tell(new AutopilotPublished(event)))),
                 OwnDispatcher.props());
@@ -293,11 +294,9 @@ final class ReplicaHost {
                 OwnDispatcher.mailboxOn(DispatcherSelector.sameAsParent()));
         context.watchWith(actor, new ActorStopped(name));
         actor.tell(new RaftActor.Obey(permit));
-        HostedReplica each = new HostedReplica(name, opened.replicated(), replica, actor);
+        HostedReplica each =
+                new HostedReplica(name, opened.replicated(), replica, actor, startAutopilot(name, replica, actor));
         replicas.put(GroupId.of(name), each);
-        if (opened.replicated() == null || settings.isTransient()) {
-            each.autopilot = startAutopilot(each);
-        }
         tellLocated(each);
     }
 
@@ -517,9 +516,7 @@ final class ReplicaHost {
     }
 
     private void passOn(HostedReplica each, GroupEvent event) {
-        if (each.autopilot != null) {
-            each.autopilot.tell(new AutopilotActor.Published(event));
-        }
+        each.autopilot.tell(new AutopilotActor.Published(event));
         if (each.replicated == null) {
             if (backups != null) {
                 backups.tell(new BackupActor.Published(event));
@@ -537,7 +534,7 @@ final class ReplicaHost {
             tree().gone();
             ServingNode.get(context.getSystem()).lags(false, false);
         }
-        if (gone != null && gone.autopilot != null) {
+        if (gone != null) {
             context.stop(gone.autopilot);
         }
         if (gone != null && gone.replicated != null && !gone.outdated.isEmpty() && whenStopped == null) {
@@ -694,11 +691,7 @@ final class ReplicaHost {
                 && dead.evidence().refused()) {
             tellStore(new RaftActor.Crashed(SessionOwner.processOf(dead.member().id())));
         }
-        for (HostedReplica each : replicas.values()) {
-            if (each.autopilot != null) {
-                each.autopilot.tell(AutopilotActor.Wake.MEMBERS);
-            }
-        }
+        replicas.values().forEach(each -> each.autopilot.tell(AutopilotActor.Wake.MEMBERS));
     }
 
     /** Returns why this node cannot remain the replica that its directory names; else empty. */

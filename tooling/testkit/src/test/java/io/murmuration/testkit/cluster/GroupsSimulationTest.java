@@ -1,0 +1,190 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Transient instances start, stop, crash and are cut off as a seed says, and run the group of an
+ * application early, late or never. No disk is lost, so no acknowledged write may be, and the group
+ * must answer once all run it.
+ */
+@Tag("cluster")
+@Tag("simulations")
+class GroupsSimulationTest {
+
+    private static final int STEPS = 14;
+    private static final int MOST_INSTANCES = 5;
+
+    /** Among them are the times after which a log is given, and a leaving voter gives up. */
+    private static final int[] PAUSES_MILLIS = {0, 100, 1_000, 6_000, 22_000, 31_000};
+
+    @TempDir
+    private Path folder;
+
+    static LongStream seeds() {
+        long first = Long.getLong("murmuration.seed", 1);
+        return LongStream.range(first, first + Math.max(1, Long.getLong("murmuration.seeds", 40) / 10));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aGroupKeepsEachAcknowledgedWrite(long seed) {
+        String settings = "transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"";
+        try (Platform platform = new Platform(settings)) {
+            Run run = new Run(platform, new SplittableRandom(seed));
+            try {
+                run.play();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("seed " + seed + " after " + run.story + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private static final class Run {
+
+        final List<String> story = new ArrayList<>();
+        private final Platform platform;
+        private final SplittableRandom random;
+        private final Set<Instance> withGroup = new HashSet<>();
+        private int written;
+        private int acknowledged;
+
+        Run(Platform platform, SplittableRandom random) {
+            this.platform = platform;
+            this.random = random;
+        }
+
+        void play() {
+            Instance first = platform.start(1).get(0);
+            run(first);
+            write(first);
+            for (int step = 0; step < STEPS; step++) {
+                step();
+                pause();
+                some().stream().filter(withGroup::contains).forEach(this::write);
+            }
+            platform.running.forEach(this::run);
+            platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
+            assertThat(acknowledged).as("acknowledged writes").isPositive();
+        }
+
+        private void step() {
+            List<Instance> chosen = some();
+            switch (random.nextInt(6)) {
+                case 0, 1 -> start();
+                case 2 -> chosen.forEach(this::run);
+                case 3 -> stop(chosen);
+                case 4 -> crash(chosen);
+                default -> cutOff(chosen.subList(0, 1));
+            }
+        }
+
+        private void start() {
+            int count = Math.min(1 + random.nextInt(2), MOST_INSTANCES - platform.running.size());
+            List<Instance> started = platform.start(count);
+            note("start", started);
+            perhapsRun(started);
+        }
+
+        private void stop(List<Instance> chosen) {
+            note("stop", chosen);
+            platform.stop(chosen);
+            if (platform.running.isEmpty()) {
+                start();
+            }
+        }
+
+        private void crash(List<Instance> chosen) {
+            note("crash", chosen);
+            platform.crash(chosen);
+            platform.pass(Duration.ofMillis(random.nextInt(3_000)));
+            perhapsRun(chosen.stream().map(platform::restart).toList());
+            settle();
+        }
+
+        private void cutOff(List<Instance> chosen) {
+            note("cut off", chosen);
+            platform.cutOff(chosen, true);
+            pause();
+            platform.running.stream().filter(withGroup::contains).forEach(this::write);
+            platform.cutOff(chosen, false);
+            settle();
+        }
+
+        /** An instance that stops without the store cannot give it anything. */
+        private void settle() {
+            platform.await(
+                    "all read the store",
+                    () -> platform.running.stream()
+                            .allMatch(each -> answer(each.coordination.kv().status()) != null));
+        }
+
+        private void perhapsRun(List<Instance> instances) {
+            instances.stream().filter(each -> random.nextBoolean()).forEach(this::run);
+        }
+
+        private void run(Instance at) {
+            if (withGroup.add(at)) {
+                note("run", List.of(at));
+                at.coordination.run(Memo.REPLICATED);
+            }
+        }
+
+        /** Reads first, since a write would hide that the one before it is lost. */
+        private void write(Instance at) {
+            if (reads(at) && answer(at.coordination.ask(Memo.REPLICATED).apply("" + ++written)) != null) {
+                acknowledged = written;
+            }
+        }
+
+        private boolean reads(Instance at) {
+            String last = answer(at.coordination.ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE));
+            if (last != null) {
+                assertThat(last.isEmpty() ? 0 : Integer.parseInt(last))
+                        .as("the last write at " + at.name())
+                        .isBetween(acknowledged, written);
+            }
+            return last != null;
+        }
+
+        private <T> @Nullable T answer(CompletionStage<T> call) {
+            return platform.await(call.exceptionally(failure -> null));
+        }
+
+        private void pause() {
+            int millis = PAUSES_MILLIS[random.nextInt(PAUSES_MILLIS.length)];
+            story.add(millis + " ms");
+            platform.pass(Duration.ofMillis(millis));
+        }
+
+        /** Returns one running instance or more. */
+        private List<Instance> some() {
+            List<Instance> left = new ArrayList<>(platform.running);
+            List<Instance> chosen = new ArrayList<>();
+            do {
+                chosen.add(left.remove(random.nextInt(left.size())));
+            } while (!left.isEmpty() && random.nextBoolean());
+            return chosen;
+        }
+
+        private void note(String what, List<Instance> instances) {
+            story.add(what + " " + instances.stream().map(each -> each.number).toList());
+        }
+    }
+}
