@@ -1,5 +1,6 @@
 package io.murmuration.agent.cli;
 
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** The process of a {@link Watchdog} on a system without a shell. It reads the same lines. */
@@ -37,8 +39,10 @@ final class JavaWatchdog {
             // A handle knows when its process has started, so it kills no later one of that id.
             Set<ProcessHandle> family = new HashSet<>();
             ProcessHandle.of(lines.nextLong()).ifPresent(family::add);
-            CompletableFuture<Boolean> hasEnded = CompletableFuture.supplyAsync(
-                    () -> lines.hasNext() && !lines.next().equals(Watchdog.STOPPED));
+            CompletableFuture<Boolean> hasEnded = new CompletableFuture<>();
+            Thread reader = new Thread(() -> read(lines, hasEnded));
+            reader.setDaemon(true);
+            reader.start();
             while (!hasEnded.isDone()) {
                 follow(family);
                 hasEnded.copy()
@@ -49,6 +53,24 @@ final class JavaWatchdog {
                 family.forEach(JavaWatchdog::kill);
             }
         }
+    }
+
+    /** Completes with false if the program must be killed. */
+    private static void read(Scanner lines, CompletableFuture<Boolean> hasEnded) {
+        CompletableFuture<Boolean> isRenewed = new CompletableFuture<>();
+        while (lines.hasNext(Watchdog.WITHIN)) {
+            lines.next();
+            long millis = new BigDecimal(lines.next()).movePointRight(3).longValue();
+            isRenewed.complete(true);
+            isRenewed = new CompletableFuture<>();
+            CompletionStage<Boolean> timer = isRenewed.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS);
+            timer.thenAccept(inTime -> {
+                if (!inTime) {
+                    hasEnded.complete(false);
+                }
+            });
+        }
+        hasEnded.complete(lines.hasNext() && !lines.next().equals(Watchdog.STOPPED));
     }
 
     /** Only memory links a process to the program once its parent has ended. */

@@ -49,6 +49,10 @@ final class ProgramLease implements AutoCloseable {
     private volatile boolean lost;
     private boolean closed;
     private volatile long confirmedNanos;
+
+    /** When the watchdog kills the program for its {@link #limit}; null if it has none. */
+    private volatile @Nullable Long limitNanos;
+
     private @Nullable ScheduledFuture<?> end;
     private @Nullable String release;
 
@@ -114,10 +118,22 @@ final class ProgramLease implements AutoCloseable {
         try {
             client.ask("POST", requests.renewal());
             confirmedNanos = asked;
+            tellWatchdog();
         } catch (CommandFailure failure) {
             if (failure.reason().equals(requests.gone())) {
                 lose(true);
             }
+        }
+    }
+
+    /** The timers of this process stand still while it is paused, but its program does not. */
+    private void tellWatchdog() {
+        Watchdog program = running;
+        if (program != null) {
+            long now = System.nanoTime();
+            long left = confirmedNanos + ttlNanos / 20 * 19 - now;
+            Long limit = limitNanos;
+            program.killAfter(Duration.ofNanos(limit == null ? left : Math.min(left, limit - now)));
         }
     }
 
@@ -181,6 +197,7 @@ final class ProgramLease implements AutoCloseable {
      * four fifths of that time, with SIGKILL after nine tenths.
      */
     void limit(Duration hold) {
+        limitNanos = System.nanoTime() + hold.toNanos() / 20 * 19;
         every(hold.toMillis() * 8 / 10, () -> lose(false));
         every(hold.toMillis() * 9 / 10, () -> lose(true));
     }
@@ -233,6 +250,7 @@ final class ProgramLease implements AutoCloseable {
         try (Watchdog watchdog = Watchdog.start()) {
             Process process = watchdog.run(builder);
             running = watchdog;
+            tellWatchdog();
             if (lost) {
                 stop(true);
             }

@@ -2,6 +2,7 @@ package io.murmuration.agent.cli;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -10,47 +11,56 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Kills a program and its child processes when this process dies without stopping them, as after
- * {@code kill -9} or when the system is out of memory. Without this the program would still run
- * when another process acquires the lock.
+ * Kills a program and its child processes when this process cannot stop them, as after {@code kill
+ * -9} or while it is paused. Without this the program would still run when another process acquires
+ * the lock.
  *
  * <p>It is a shell that waits for the end of its input, which the kernel closes when this process
- * ends. It gets the id of the program, and finds its children with the {@code ps} of POSIX. A
- * mark in the environment finds those whose parent has ended, and a program whose id has not been
- * sent yet. Linux shows it in {@code /proc}, and macOS and BSD in their {@code ps}. A system
- * without a shell, such as Windows, runs {@link JavaWatchdog} instead.
+ * ends, or for a {@linkplain #killAfter time}. It gets the id of the program, and finds its
+ * children. A mark in the environment finds those whose parent has ended, and a program whose id
+ * has not been sent yet. Linux shows both in {@code /proc}, and macOS and BSD in their {@code ps}.
+ * A system without a shell, such as Windows, runs {@link JavaWatchdog} instead.
  */
 final class Watchdog implements AutoCloseable {
 
     /** The last line for the guard if the program has ended, and its children must not stay. */
     static final String STOPPED = "stopped";
 
+    /** Begins a line with the seconds after which the guard kills, unless another line comes. */
+    static final String WITHIN = "within";
+
     private static final String VARIABLE = "MURMURATION_PROGRAM";
     private static final long LOOK_MILLIS = 20;
 
-    /** The exit codes after SIGINT, SIGKILL and SIGTERM. */
-    private static final Set<Integer> ENDED_BY_SIGNAL = Set.of(130, 137, 143);
+    /** The exit code after a signal is its number above this one. */
+    private static final int SIGNALS_FROM = 128;
+
+    private static final int SIGNALS = 64;
+
+    /** A signal for the whole job, even SIGKILL, does not reach a session of its own. */
+    private static final String APART = "command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
     /** A process is stopped before its children are listed, so that it starts no further one. */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
-            proc=$1 program= ended=
-            read -r mark || exit 0
-            read -r program && read -r ended
-            [ "$program" = ended ] || [ "$ended" = ended ] && exit 0
+            proc=$1 program= line= timer=
             children() {
-              ps -A -o pid= -o ppid= | while read -r pid parent; do
-                [ "$parent" = "$1" ] && echo "$pid"
-              done
+              if [ -r "$proc/self/status" ]; then
+                grep -ls "^PPid:[[:space:]]*$1\\$" "$proc"/[0-9]*/status | tr -cd '0-9\\n'
+              else
+                ps -A -o pid= -o ppid= | while read -r pid parent; do
+                  [ "$parent" = "$1" ] && echo "$pid"
+                done
+              fi
             }
             end() {
               kill -s STOP "$1" || return
               for child in $(children "$1"); do end "$child"; done
               kill -s KILL "$1"
             }
-            [ -n "$program" ] && [ "$ended" != stopped ] && end "$program"
             marked() {
               if [ -r "$proc/self/environ" ]; then
                 grep -lsF "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
@@ -60,16 +70,44 @@ final class Watchdog implements AutoCloseable {
                 done
               fi
             }
-            quiet=0 rounds=0
-            while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
-              quiet=$((quiet + 1)) rounds=$((rounds + 1))
-              for pid in $(marked); do kill -9 "$pid" && quiet=0; done
-              sleep 0.1
+            sweep() {
+              [ -n "$program" ] && end "$program"
+              quiet=0 rounds=0
+              while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
+                quiet=$((quiet + 1)) rounds=$((rounds + 1))
+                for pid in $(marked); do kill -9 "$pid" && quiet=0; done
+                sleep 0.1
+              done
+            }
+            sweep_after() {
+              sleep "$1" &
+              trap 'kill -9 "$!"; wait; exit' USR1
+              wait "$!" && trap '' USR1 && sweep
+            }
+            call_off() {
+              [ -n "$timer" ] && kill -s USR1 "$timer" && wait "$timer"
+            }
+            read -r mark || exit 0
+            while read -r line seconds; do
+              case $line in
+                within) call_off; sweep_after "$seconds" & timer=$! ;;
+                ended) call_off; exit 0 ;;
+                stopped) program=; break ;;
+                *) program=$line ;;
+              esac
             done
+            call_off
+            sweep
             """;
 
     private final String mark = UUID.randomUUID().toString();
     private final Process guard;
+
+    /**
+     * Dies of a signal for the whole job, such as Ctrl-C. A script may catch that, and end before
+     * this process has noticed it. Null without a shell.
+     */
+    private final @Nullable Process witness;
 
     /** The program, and the children that it had when it was told to stop. */
     private final Set<ProcessHandle> family = ConcurrentHashMap.newKeySet();
@@ -77,8 +115,9 @@ final class Watchdog implements AutoCloseable {
     private volatile boolean isStopping;
     private final CountDownLatch swept = new CountDownLatch(1);
 
-    private Watchdog(Process guard) {
+    private Watchdog(Process guard, @Nullable Process witness) {
         this.guard = guard;
+        this.witness = witness;
     }
 
     static Watchdog start() throws IOException {
@@ -87,19 +126,31 @@ final class Watchdog implements AutoCloseable {
 
     /** @param proc the folder in which the system shows its processes, if it does */
     static Watchdog start(String shell, String proc) throws IOException {
+        Watchdog watchdog;
         try {
-            return start(new ProcessBuilder(shell, "-c", SCRIPT, "watchdog", proc));
+            watchdog = new Watchdog(
+                    quietly(new ProcessBuilder(shell, "-c", APART, "apart", shell, "-c", SCRIPT, "watchdog", proc)),
+                    quietly(new ProcessBuilder(shell, "-c", "read -r line", "witness")));
         } catch (IOException noShell) {
-            return start(JavaWatchdog.command());
+            watchdog = new Watchdog(quietly(JavaWatchdog.command()), null);
         }
-    }
-
-    private static Watchdog start(ProcessBuilder guard) throws IOException {
-        Watchdog watchdog = new Watchdog(guard.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start());
         watchdog.write(watchdog.mark);
         return watchdog;
+    }
+
+    private static Process quietly(ProcessBuilder helper) throws IOException {
+        return helper.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+    }
+
+    /** Has the guard kill all after this time, unless this is called again before. */
+    void killAfter(Duration time) {
+        try {
+            write(WITHIN + " " + BigDecimal.valueOf(Math.max(0, time.toMillis()), 3));
+        } catch (IOException gone) {
+            // It has killed all, or was killed.
+        }
     }
 
     /** Starts the one program that it guards. */
@@ -133,11 +184,28 @@ final class Watchdog implements AutoCloseable {
      */
     int waitFor(Process program) throws InterruptedException {
         int exitCode = program.waitFor();
-        if (isStopping || ENDED_BY_SIGNAL.contains(exitCode)) {
+        if (isStopping || isOfSignal(exitCode) || isOfSignal(endWitness())) {
             awaitFamily(Long.MAX_VALUE);
             killRest();
         }
         return exitCode;
+    }
+
+    private static boolean isOfSignal(int exitCode) {
+        return exitCode > SIGNALS_FROM && exitCode <= SIGNALS_FROM + SIGNALS;
+    }
+
+    /** Returns its exit code. */
+    private int endWitness() {
+        if (witness == null) {
+            return 0;
+        }
+        try {
+            witness.getOutputStream().close();
+        } catch (IOException gone) {
+            // It has ended.
+        }
+        return witness.onExit().join().exitValue();
     }
 
     /** Stops the program with all that it has started, and kills what takes longer than this. */
@@ -174,14 +242,14 @@ final class Watchdog implements AutoCloseable {
 
     private void write(String line) throws IOException {
         OutputStream input = guard.getOutputStream();
-        input.write(line.getBytes(StandardCharsets.UTF_8));
-        input.write('\n');
+        input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         input.flush();
     }
 
     /** Tells the guard that the program has ended. */
     @Override
     public void close() {
+        endWitness();
         try {
             write("ended");
         } catch (IOException gone) {

@@ -98,6 +98,67 @@ class WatchdogTest {
         }
     }
 
+    /** This process stands for one that is paused after its last renewal. */
+    @ParameterizedTest
+    @CsvSource({"/bin/sh", "/none"})
+    void aProgramIsKilledWhenItsLastTimeHasRunOut(String shell) throws Exception {
+        try (Watchdog watchdog = Watchdog.start(shell, "/proc")) {
+            Process program = watchdog.run(new ProcessBuilder("sh", "-c", "sleep 600 & echo $!; wait"));
+            ProcessHandle child = printedBy(program);
+            try {
+                watchdog.killAfter(Duration.ofSeconds(1));
+                watchdog.killAfter(Duration.ofMinutes(5));
+                assertThat(program.waitFor(2, TimeUnit.SECONDS)).isFalse();
+
+                watchdog.killAfter(Duration.ofMillis(50));
+
+                child.onExit().get(30, TimeUnit.SECONDS);
+            } finally {
+                child.destroyForcibly();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HUP", "ABRT", "TERM"})
+    void aScriptThatASignalEndsTakesItsChildWithIt(String signal) throws Exception {
+        try (Watchdog watchdog = Watchdog.start()) {
+            // Under nohup, a shell cannot stop ignoring SIGHUP.
+            String script = "sleep 600 & echo $!; read go; ulimit -c 0; kill -s " + signal + " $$; exit 129";
+            Process program = watchdog.run(new ProcessBuilder("sh", "-c", script));
+            ProcessHandle child = printedBy(program);
+            try {
+                program.getOutputStream().close();
+                watchdog.waitFor(program);
+
+                child.onExit().get(30, TimeUnit.SECONDS);
+            } finally {
+                child.destroyForcibly();
+            }
+        }
+    }
+
+    @Test
+    void aScriptThatCatchesTheSignalOfItsJobTakesItsChildWithIt() throws Exception {
+        try (Watchdog watchdog = Watchdog.start()) {
+            String script = "trap 'exit 1' TERM; sleep 600 & echo $!; wait";
+            Process program = watchdog.run(new ProcessBuilder("sh", "-c", script));
+            ProcessHandle child = printedBy(program);
+            try {
+                ProcessHandle.current()
+                        .children()
+                        .filter(each -> each.info().commandLine().orElse("").endsWith("read -r line witness"))
+                        .forEach(ProcessHandle::destroy);
+                program.toHandle().destroy();
+
+                assertThat(watchdog.waitFor(program)).isOne();
+                child.onExit().get(30, TimeUnit.SECONDS);
+            } finally {
+                child.destroyForcibly();
+            }
+        }
+    }
+
     @Test
     void theOrphanOfAnInnerCommandIsKilledWithTheOuterOne() throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
