@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import akka.serialization.Serializer;
 import akka.serialization.jackson.JacksonSerializer;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -13,6 +14,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.time.temporal.Temporal;
@@ -20,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -34,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -44,6 +48,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +70,13 @@ public final class Copies {
             LinkedHashMap.class,
             LinkedHashSet.class,
             Set.class);
+
+    /** These give a collection another order, or hide one that its use changes. */
+    private static final Set<Class<?>> WRAPPERS = Set.of(
+            Collections.asLifoQueue(new ArrayDeque<>()).getClass(),
+            Collections.newSetFromMap(new HashMap<>()).getClass(),
+            Collections.synchronizedMap(Map.of()).getClass(),
+            Collections.checkedMap(Map.of(), Object.class, Object.class).getClass());
 
     /** A number in a tree of JSON may come back as another class with the same digits. */
     private static final Comparator<JsonNode> LEAVES = (first, second) -> first.equals(second)
@@ -89,17 +101,23 @@ public final class Copies {
         }
     }
 
-    private record Property(String name, AnnotatedMember member) {}
+    private record Property(String name, AnnotatedMember member) {
+
+        Property {
+            member.fixAccess(true);
+        }
+    }
 
     /**
      * How the objects of a class are compared.
      *
      * @param properties null unless Jackson writes it field by field
+     * @param needsEquals whether a copy that is not compared field by field must be equal
      * @param kinds the classes that the copy of a collection must have
-     * @param extras the fields that a collection declares outside the JDK
+     * @param extras the fields that a collection declares outside the JDK, or a {@code @JsonValue}
      */
     private record Shape(
-            @Nullable List<Property> properties, boolean hasEquals, List<Class<?>> kinds, List<Property> extras) {}
+            @Nullable List<Property> properties, boolean needsEquals, List<Class<?>> kinds, List<Property> extras) {}
 
     /** @param path from the object that was compared to the one that has changed */
     private record Change(String path, String what) {
@@ -142,9 +160,12 @@ public final class Copies {
     private Shape inspect(Class<?> type) {
         try {
             JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
+            // The getters of a class such as BitSet do not show its fields.
+            boolean isOpen = !isOfJdk(type) || Throwable.class.isAssignableFrom(type);
+            boolean isBean = writer instanceof BeanSerializerBase;
             return new Shape(
-                    writer instanceof BeanSerializerBase ? propertiesOf(type, writer) : null,
-                    type.getMethod("equals", Object.class).getDeclaringClass() != Object.class,
+                    isBean && isOpen ? propertiesOf(type, writer) : null,
+                    isBean || type.getMethod("equals", Object.class).getDeclaringClass() != Object.class,
                     kindsOf(type),
                     extrasOf(type));
         } catch (JsonMappingException | NoSuchMethodException e) {
@@ -158,16 +179,27 @@ public final class Copies {
         Set<String> written = new HashSet<>();
         writer.properties().forEachRemaining(each -> written.add(each.getName()));
         List<Property> properties = new ArrayList<>();
-        for (BeanPropertyDefinition each : mapper.getSerializationConfig()
-                .introspect(mapper.constructType(type))
-                .findProperties()) {
+        BeanDescription bean = describe(type);
+        for (BeanPropertyDefinition each : bean.findProperties()) {
             AnnotatedMember member = each.hasField() ? each.getField() : each.getGetter();
-            if (member != null && written.contains(each.getName()) && hasField(type, each.getInternalName())) {
-                member.fixAccess(true);
+            List<Field> fields = fieldsOf(type, each.getInternalName());
+            if (member != null && written.contains(each.getName()) && !fields.isEmpty()) {
                 properties.add(new Property(each.getInternalName(), member));
+                // Jackson writes no field that a subclass hides.
+                fields.stream()
+                        .skip(1)
+                        .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                        .filter(Field::trySetAccessible)
+                        .forEach(field ->
+                                properties.add(new Property(field.getName(), new AnnotatedField(null, field, null))));
             }
         }
+        Optional.ofNullable(bean.findAnyGetter()).ifPresent(any -> properties.add(new Property(any.getName(), any)));
         return properties;
+    }
+
+    private BeanDescription describe(Class<?> type) {
+        return mapper.getSerializationConfig().introspect(mapper.constructType(type));
     }
 
     private List<Property> extrasOf(Class<?> type) {
@@ -184,6 +216,9 @@ public final class Copies {
                     extras.add(new Property(each.getName(), each));
                 }
             }
+        } else if (!isOfJdk(type)) {
+            Optional.ofNullable(describe(type).findJsonValueAccessor())
+                    .ifPresent(value -> extras.add(new Property(value.getName(), value)));
         }
         return extras;
     }
@@ -192,10 +227,12 @@ public final class Copies {
         return type.getName().startsWith("java.");
     }
 
-    private static boolean hasField(@Nullable Class<?> type, String name) {
-        return type != null
-                && (Stream.of(type.getDeclaredFields()).anyMatch(field -> name.equals(field.getName()))
-                        || hasField(type.getSuperclass(), name));
+    /** Returns the fields of that name, from the class up to its superclasses. */
+    private static List<Field> fieldsOf(Class<?> type, String name) {
+        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .filter(field -> name.equals(field.getName()))
+                .toList();
     }
 
     /** The subclass of a finished collection, such as a cache, has a behavior of its own. */
@@ -236,7 +273,7 @@ public final class Copies {
         return all.hasCharacteristics(Spliterator.SORTED) ? Optional.of(all) : Optional.empty();
     }
 
-    /** The JDK does not tell, so a clone is tried. A subclass gets its order from its constructor. */
+    /** The JDK does not tell, so a clone is tried. A subclass sets its order itself. */
     @SuppressWarnings("unchecked") // the clone is emptied first
     private static boolean isInAccessOrder(Object map) {
         if (map.getClass() != LinkedHashMap.class) {
@@ -261,6 +298,10 @@ public final class Copies {
         }
         if (original instanceof IdentityHashMap) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
+        } else if (WRAPPERS.contains(original.getClass()) && copy.getClass() != original.getClass()) {
+            return ofClass(original, copy, "the wrapper may hide an order, so use a plain collection");
+        } else if (original instanceof Properties all && !all.keySet().containsAll(all.stringPropertyNames())) {
+            return Change.of("the defaults of Properties are not stored; copy them into it");
         } else if (sortedKeys(original).isPresent() && sortedKeys(copy).isEmpty()) {
             return Change.of("it is no longer sorted; declare it as TreeMap or TreeSet, or sort it in the constructor");
         } else if (orderOf(original) != orderOf(copy)) {
@@ -282,10 +323,14 @@ public final class Copies {
             return null;
         } else if (original instanceof JsonNode tree && copy instanceof JsonNode read && tree.equals(LEAVES, read)) {
             return null;
+        } else if (original instanceof Pattern first
+                && copy instanceof Pattern second
+                && first.flags() != second.flags()) {
+            return Change.of("the flags of a Pattern are not stored; write them into it, as in (?i)");
         } else if (!isAlike) {
             return ofClass(original, copy, "declare the field, element or key with its class");
         }
-        return shape.hasEquals()
+        return shape.needsEquals()
                 ? Change.of("the " + original.getClass().getName() + " that is read is not equal to it; give it a"
                         + " format that keeps all of it")
                 : null;
@@ -331,8 +376,16 @@ public final class Copies {
                 return compare(first.orElse(null), second.orElse(null));
             } else if (original instanceof AtomicReference<?> first && copy instanceof AtomicReference<?> second) {
                 return compare(first.get(), second.get());
+            } else if (original instanceof Map.Entry<?, ?> first && copy instanceof Map.Entry<?, ?> second) {
+                return elements(
+                        Arrays.asList(first.getKey(), first.getValue()),
+                        Arrays.asList(second.getKey(), second.getValue()),
+                        false);
             }
-            return ofValue(original, copy, shape);
+            Change change = ofValue(original, copy, shape);
+            return change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()
+                    ? change
+                    : fields(original, copy, shape.extras());
         }
 
         private @Nullable Change besideElements(Object original, Object copy, Shape shape) {

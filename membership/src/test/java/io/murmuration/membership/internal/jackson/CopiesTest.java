@@ -3,6 +3,9 @@ package io.murmuration.membership.internal.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -19,6 +22,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
@@ -41,6 +46,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +137,41 @@ class CopiesTest {
 
     record Headers(Map<String, String> value) {}
 
+    record Seats(BitSet value) {}
+
+    record Filter(Pattern value) {}
+
+    record Options(Properties value) {}
+
+    record Labels(@JsonValue Set<String> value) {
+        @JsonCreator
+        Labels {}
+    }
+
+    record Line(Map.Entry<String, Mutable> value) {}
+
+    static class Hiding extends Mutable {
+        @SuppressWarnings("HidingField") // the mistake that is refused
+        Object value = "own";
+    }
+
+    static class Open {
+        @JsonAnyGetter
+        @JsonAnySetter
+        final Map<String, Object> value = new LinkedHashMap<>();
+
+        Open with(Object next) {
+            value.put("n", next);
+            return this;
+        }
+    }
+
+    private static Properties withDefault() {
+        Properties defaults = new Properties();
+        defaults.setProperty("colour", "red");
+        return new Properties(defaults);
+    }
+
     record Tags(Set<String> value) {}
 
     record Document(JsonNode value) {}
@@ -179,6 +220,15 @@ class CopiesTest {
                 Arguments.of(new Document(node().putPOJO("id", new UUID(1, 2))), "format"),
                 Arguments.of(new Hashes(withoutEquals(9, i -> i == 4 ? List.of(4L) : List.of(i))), "with its class"),
                 Arguments.of(new Plain(new LinkedHashMap<>(4, 1, true)), "access order"),
+                Arguments.of(new Plain(Collections.synchronizedMap(new LinkedHashMap<>(4, 1, true))), "wrapper"),
+                Arguments.of(new Tags(Collections.newSetFromMap(new LinkedHashMap<>(4, 1, true))), "wrapper"),
+                Arguments.of(new Tasks(Collections.asLifoQueue(new ArrayDeque<>())), "wrapper"),
+                Arguments.of(new Seats(BitSet.valueOf(new long[] {5})), "not equal"),
+                Arguments.of(new Filter(Pattern.compile("spam", Pattern.CASE_INSENSITIVE)), "flags"),
+                Arguments.of(new Options(withDefault()), "defaults"),
+                Arguments.of(new Labels(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "declare it as"),
+                Arguments.of(new Hiding().with("of the superclass"), "not equal"),
+                Arguments.of(new Open().with(5L), "with its class"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
                 Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),
                 Arguments.of(new Keys(new IdentityHashMap<>()), "identity"),
@@ -224,6 +274,10 @@ class CopiesTest {
                 new Any(Map.of("n", List.of(1, 1.5, "a", true, Long.MAX_VALUE))),
                 new Maybe(Optional.empty()),
                 new Ring(),
+                new Open().with("text"),
+                new Labels(Set.of("a")),
+                new Filter(Pattern.compile("(?i)spam")),
+                new Line(Map.entry("a", new Mutable())),
                 new Cart(new Lines()),
                 new Document(null),
                 new Document(
