@@ -298,6 +298,29 @@ class StashedMessagesTest {
     }
 
     @Test
+    void itComesAgainFromTheLastOfManyStashes() {
+        behavior = entity -> withStashes(entity, Collections.synchronizedList(new ArrayList<>()));
+        send("first");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    private Behavior<String> withStashes(EntityContext entity, List<StashBuffer<String>> all) {
+        return Behaviors.withStash(10, stash -> {
+            all.add(stash);
+            return all.size() < 250
+                    ? withStashes(entity, all)
+                    : Behaviors.receiveMessage(message -> switch (message) {
+                        case "throw" -> fail();
+                        case "loaded" -> Guards.unstashAll(all.get(249), ready(entity));
+                        default -> stash(all.get(249), message);
+                    });
+        });
+    }
+
+    @Test
     void itComesAgainIfItHasCausedTheStashItself() {
         behavior = entity -> Behaviors.receiveMessage(first -> Behaviors.withStash(10, stash -> {
             stash.stash(first);

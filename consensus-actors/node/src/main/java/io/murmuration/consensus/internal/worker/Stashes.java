@@ -37,6 +37,7 @@ final class Stashes {
     /** A behavior may also refer to all services of its application. */
     private static final int MAX_OBJECTS = 1_000;
 
+    /** Of one collection, apart from stashes. */
     private static final int MAX_ELEMENTS = 200;
 
     private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
@@ -69,7 +70,7 @@ final class Stashes {
         }
     };
 
-    /** Those of the JDK, apart from wrapped lists and sets, which may load from a database. */
+    /** Those of the JDK, apart from views of lists and sets, which may load from a database. */
     private static final ClassValue<Boolean> IS_PLAIN_COLLECTION = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -78,6 +79,7 @@ final class Stashes {
                     && name.startsWith("java.util.")
                     && (!name.startsWith("java.util.Collections$")
                             || name.contains("Singleton")
+                            || name.contains("Synchronized")
                             || name.endsWith("Map"));
         }
     };
@@ -121,8 +123,9 @@ final class Stashes {
     private static void elementsOf(Object owner, ArrayDeque<Object> open, ArrayDeque<Object> later) {
         try {
             Iterator<?> elements = (owner instanceof Map<?, ?> map ? map.values() : (Collection<?>) owner).iterator();
-            for (int count = 0; count < MAX_ELEMENTS && elements.hasNext(); count++) {
+            for (int count = 0; count < MAX_ELEMENTS && elements.hasNext(); ) {
                 Object next = elements.next();
+                count += next instanceof StashBufferImpl ? 0 : 1;
                 if (next instanceof StashBufferImpl) {
                     open.addFirst(next);
                 } else if (next != null && !(next instanceof String || next instanceof Number)) {
