@@ -268,6 +268,10 @@ final class Database {
          */
         private boolean execute(Connection connection, String sql, Object[] values) throws SQLException {
             Dialect dialect = Dialect.of(connection);
+            if (isRecordInMariaDb(connection)) {
+                // The server would take the write of some users, and then differ from its primary.
+                requirePrimary(connection);
+            }
             try (PreparedStatement statement = connection.prepareStatement(dialect.confirmed(sql))) {
                 long began = System.nanoTime();
                 boolean hasChanged = fill(statement, values).execute()
@@ -284,8 +288,15 @@ final class Database {
                 if (System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(seconds - 1L) / 20 * 19) {
                     throw new SQLTimeoutException(UNCONFIRMED + "its time has run out, as when a standby is away");
                 }
+                if (isRecordInMariaDb(connection) && Dialect.hasGivenUpOnReplicas(connection)) {
+                    throw new SQLException(UNCONFIRMED + "semi-synchronous replication is enabled, and has no replica");
+                }
                 return hasChanged;
             }
+        }
+
+        private boolean isRecordInMariaDb(Connection connection) throws SQLException {
+            return seconds == RECORD_SECONDS && Dialect.of(connection) == Dialect.MARIADB;
         }
 
         private PreparedStatement fill(PreparedStatement statement, Object[] values) throws SQLException {
@@ -308,7 +319,7 @@ final class Database {
                     }
                     T result = work.with(connection);
                     // A switchover leaves connections open, and some users may still write.
-                    if (seconds == RECORD_SECONDS && Dialect.of(connection) == Dialect.MARIADB) {
+                    if (isRecordInMariaDb(connection)) {
                         requirePrimary(connection);
                     }
                     return result;

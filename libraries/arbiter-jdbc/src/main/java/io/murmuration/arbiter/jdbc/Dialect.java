@@ -54,6 +54,23 @@ enum Dialect {
     }
 
     /**
+     * Returns whether MariaDB or MySQL confirms writes alone, after a timeout of semi-synchronous
+     * replication. That ends only when a replica has caught up.
+     */
+    static boolean hasGivenUpOnReplicas(Connection connection) throws SQLException {
+        String named = " WHERE Variable_name IN ('rpl_semi_sync_master_%1$s', 'rpl_semi_sync_source_%1$s')";
+        return hasRow(connection, "SHOW GLOBAL VARIABLES" + named.formatted("enabled") + " AND Value = 'ON'")
+                && hasRow(connection, "SHOW GLOBAL STATUS" + named.formatted("status") + " AND Value = 'OFF'");
+    }
+
+    private static boolean hasRow(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next();
+        }
+    }
+
+    /**
      * Returns the most bytes of a file in one row. InnoDB keeps some free pages, which it needs to
      * roll back and to delete, but a value that does not fit into half a page may take them too.
      * With such values, a full MariaDB crashes or deletes nothing.

@@ -103,8 +103,28 @@ class MariaDbContractTest extends SqlContract {
                     "SET GLOBAL read_only = OFF, GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC, GLOBAL"
                             + " rpl_semi_sync_master_timeout = 4294967295, GLOBAL rpl_semi_sync_master_enabled = ON");
 
+            assertThat(own.read("after-a-switchover")).isEmpty();
             assertThatIOException().isThrownBy(() -> own.swap("r", version, bytes("b")));
             assertThat(ofReplica).hasMessageContaining("standby");
+        }
+    }
+
+    @Test
+    void aWriteFailsOnceTheServerHasGivenUpWaitingForItsReplica(@TempDir Path folder) throws Exception {
+        int at = LocalServer.freePorts(1).get(0);
+        LocalServer primary = start(folder, at, List.of("--log-bin=log", "--server-id=1"));
+        try (primary) {
+            execute(urlOf(at, ""), "CREATE DATABASE shop");
+            Arbiter own = closedLater(Arbiters.open(urlOf(at, "shop"), system));
+            String version = own.swap("r", null, bytes("a")).orElseThrow();
+
+            execute(
+                    urlOf(at, ""),
+                    "SET GLOBAL rpl_semi_sync_master_timeout = 10, GLOBAL rpl_semi_sync_master_enabled = ON");
+
+            assertThatIOException()
+                    .isThrownBy(() -> own.swap("r", version, bytes("b")))
+                    .withMessageContaining("has no replica");
         }
     }
 
