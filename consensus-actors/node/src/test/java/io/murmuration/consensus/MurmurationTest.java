@@ -32,9 +32,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("real-time")
 class MurmurationTest {
@@ -71,8 +74,9 @@ class MurmurationTest {
         }
     }
 
-    @Test
-    void anIdleNodeWhoseLockFileIsDeletedAnswersNoRead(@TempDir Path folder) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", ".log"})
+    void anIdleNodeWhoseFileIsDeletedAnswersNoRead(String ending, @TempDir Path folder) throws Exception {
         Map<String, Object> onDisk =
                 Map.of("murmuration.consensus.storage", "disk", "murmuration.consensus.data-dir", folder.toString());
         try (Murmuration node = Murmuration.start(settings(onDisk))) {
@@ -88,7 +92,11 @@ class MurmurationTest {
                             },
                             Runnable::run);
 
-            Files.delete(folder.resolve("groups/store/lock"));
+            try (Stream<Path> files = Files.list(folder.resolve("groups/store"))) {
+                Files.delete(files.filter(file -> file.toString().endsWith(ending))
+                        .findFirst()
+                        .orElseThrow());
+            }
 
             assertThat(get(stopped)).contains("was deleted");
             assertThat(kv.get("any").toCompletableFuture())

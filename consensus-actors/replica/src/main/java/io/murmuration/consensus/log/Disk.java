@@ -62,6 +62,11 @@ public interface Disk extends AutoCloseable {
         return false;
     }
 
+    /** Returns at once a file that {@link #space} has found deleted by another; empty if none. */
+    default String lostFile() {
+        return "";
+    }
+
     /** Returns the free disk space in bytes. */
     long freeBytes() throws IOException;
 

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,11 @@ public final class RealDisk implements Disk {
 
     private final Path directory;
     private volatile @Nullable LockFile lock;
+
+    /** The files that this disk has found or created, and has not deleted. */
+    private final Set<String> used = ConcurrentHashMap.newKeySet();
+
+    private volatile String lostFile = "";
 
     /** Uses an existing directory. */
     public RealDisk(Path directory) {
@@ -85,8 +92,10 @@ public final class RealDisk implements Disk {
     public File create(String name, long sizeBytes) throws IOException {
         Path path = directory.resolve(name);
         requireHeld();
+        used.remove(name);
         Files.deleteIfExists(path);
         RealFile file = new RealFile(path, new RandomAccessFile(path.toFile(), "rw"));
+        used.add(name);
         try {
             byte[] zeros = new byte[(int) Math.min(sizeBytes, FILL_BYTES)];
             for (long at = 0; at < sizeBytes; at += zeros.length) {
@@ -111,13 +120,16 @@ public final class RealDisk implements Disk {
     @Override
     public void rename(String from, String to) throws IOException {
         requireHeld();
+        used.remove(from);
         Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+        used.add(to);
         // Callers sync the directory, once for several changes.
     }
 
     @Override
     public void delete(String name) throws IOException {
         requireHeld();
+        used.remove(name);
         Files.delete(directory.resolve(name));
     }
 
@@ -131,6 +143,7 @@ public final class RealDisk implements Disk {
         LockFile taken = LockFile.take(directory, name);
         if (taken != null) {
             lock = taken;
+            used.addAll(list());
         }
         return taken != null;
     }
@@ -155,6 +168,8 @@ public final class RealDisk implements Disk {
         if (files == null || free == Long.MAX_VALUE) {
             return Disk.super.space(); // which throws the reason why they cannot be listed
         }
+        // Writes to a deleted file still succeed.
+        used.stream().filter(this::isGone).findAny().ifPresent(name -> lostFile = name);
         long taken = 0;
         for (java.io.File file : files) {
             String name = file.getName();
@@ -163,6 +178,17 @@ public final class RealDisk implements Disk {
             }
         }
         return new DiskSpace(free, taken);
+    }
+
+    private boolean isGone(String name) {
+        Path path = directory.resolve(name);
+        boolean isOfLog = FileNames.segmentNumber(name) > 0 || FileNames.isSnapshot(name);
+        return isOfLog && Files.notExists(path) && used.contains(name) && Files.notExists(path);
+    }
+
+    @Override
+    public String lostFile() {
+        return lostFile;
     }
 
     @Override

@@ -177,12 +177,17 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         };
     }
 
-    /** Returns why another process may use the directory; empty while this log has its lock. */
+    /** Returns why this log no longer has its directory; empty while it has its lock and files. */
     public String whyNotHeld() {
-        return disk.hasLostLock()
-                ? "another process has taken " + disk.place()
-                        + ", or its file lock was deleted: make sure that no other node uses it, and start again"
-                : "";
+        if (disk.hasLostLock()) {
+            return "another process has taken " + disk.place()
+                    + ", or its file lock was deleted: make sure that no other node uses it, and start again";
+        }
+        String file = disk.lostFile();
+        return file.isEmpty()
+                ? ""
+                : "the file " + file + " in " + disk.place() + " was deleted: keep jobs that clean up away from the"
+                        + " data directory, and start again with an empty one, or from a backup if no other voter runs";
     }
 
     /**
