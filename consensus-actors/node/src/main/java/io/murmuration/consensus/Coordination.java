@@ -646,8 +646,9 @@ public final class Coordination implements Extension {
     }
 
     /**
-     * Returns the state of this node's replicas, and of the groups that run elsewhere. If a majority
-     * answers, it includes everything that was acknowledged before the call. Completed within 10 s.
+     * Returns the state of this node's replicas, and of the groups that run elsewhere. If a
+     * majority answers, it includes everything that was acknowledged before the call. Completed
+     * within 10 s.
      */
     public CompletionStage<Backup> backup() {
         return untilTerminated(

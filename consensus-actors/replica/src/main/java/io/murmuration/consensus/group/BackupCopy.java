@@ -4,8 +4,10 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.machine.HeapEstimate;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 
 /** Answers {@link Request.CopyState}. It keeps one copy, for as long as that is read. */
 final class BackupCopy {
@@ -66,9 +68,12 @@ final class BackupCopy {
             throw new IllegalStateException("the state machine is being restored: retry soon");
         }
         forget();
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        state.freeze().writeTo((part, length) -> out.write(part, 0, length));
-        content = out.toByteArray();
+        List<byte[]> parts = new ArrayList<>();
+        state.freeze().writeTo((part, length) -> parts.add(Arrays.copyOf(part, length)));
+        ByteBuffer all =
+                ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
+        parts.forEach(all::put);
+        content = all.array();
         index = state.index();
         term = state.term();
         version = state.machine().version();

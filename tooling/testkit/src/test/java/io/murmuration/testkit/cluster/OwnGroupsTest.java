@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Groups of applications after the loss of a replica, in backups, and without space in the store. */
+/** Groups of applications after the loss of a replica, in backups, and with a full store. */
 @Tag("cluster")
 class OwnGroupsTest {
 
-    private static final String THREE_VOTE =
-            "murmuration.consensus { autopilot.absence = 10 s, expect = 3, initial-members = [node-1, node-2, node-3] }";
+    private static final String THREE_VOTE = "murmuration.consensus { autopilot.absence = 10 s,"
+            + " expect = 3, initial-members = [node-1, node-2, node-3] }";
 
     private static List<String> voters(Cluster cluster, ReplicatedGroup<?, ?> group) {
         GroupStatus status = cluster.await(group.admin().status());

@@ -20,7 +20,7 @@ public final class StackSeeds extends SeedSimulator {
     private static final EnumSet<RaftMessage.Kind> NEVER_SENT = EnumSet.of(
             RaftMessage.Kind.PROPOSE, RaftMessage.Kind.TRANSFER_LEADERSHIP, RaftMessage.Kind.STORAGE_APPENDED);
 
-    /** These are for a node or the group of an application, and the simulator has only the store. */
+    /** These are for a node or the group of an application. The simulator has only the store. */
     private static final Set<Class<?>> ELSEWHERE =
             Set.of(Request.Decommission.class, Request.Recover.class, Request.CopyState.class);
 
