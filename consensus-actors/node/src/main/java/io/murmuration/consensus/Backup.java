@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a cluster: the store and the groups of applications, each at one moment. {@link
@@ -44,8 +45,8 @@ public final class Backup {
      * @param taken by that node's wall clock
      * @param current whether it includes everything that was acknowledged before it was requested;
      *     false if no majority answered, or if it has an earlier state of a missing group
-     * @param missing groups whose present state neither the node nor a leader could provide. The
-     *     backup has an earlier state of those that the node has a log of, and does not run
+     * @param missing groups whose present state no leader could provide. The backup may have an
+     *     earlier state of those that the node has a log of
      */
     public record Head(long clusterId, String node, Instant taken, boolean current, List<String> missing) {
 
@@ -104,6 +105,15 @@ public final class Backup {
         missing.remove(found.group());
         boolean current = isStoreCurrent && all.stream().noneMatch(each -> missing.contains(each.group()));
         return new Backup(new Head(head.clusterId(), head.node(), head.taken(), current, missing), all);
+    }
+
+    /** Returns the state of a group; null if it has none. */
+    @InternalApi
+    public @Nullable FrozenGroup group(String name) {
+        return groups.stream()
+                .filter(each -> each.group().equals(name))
+                .findAny()
+                .orElse(null);
     }
 
     public Head head() {

@@ -161,8 +161,8 @@ public final class GroupAdmin {
     }
 
     /**
-     * Pauses the autopilot until {@link #resumeAutopilot}, whichever node leads. It continues to
-     * observe, and {@link #autopilot()} reports what it would do.
+     * Pauses the autopilot of all groups until {@link #resumeAutopilot}, whichever node leads. It
+     * continues to observe, and {@link #autopilot()} reports what it would do.
      *
      * @param why shown to operators; 1 to 200 characters
      */
@@ -171,12 +171,16 @@ public final class GroupAdmin {
             throw new IllegalArgumentException(
                     "the reason must have 1 to " + WHY_CHARACTERS_MOST + " characters, not " + why.length());
         }
-        return new Kv(groupClient).put(AUTOPILOT_PAUSED, why).thenApply(revision -> null);
+        return store().put(AUTOPILOT_PAUSED, why).thenApply(revision -> null);
     }
 
     /** Ends the pause of the autopilot. */
     public CompletionStage<Void> resumeAutopilot() {
-        return new Kv(groupClient).delete(AUTOPILOT_PAUSED).thenApply(deleted -> null);
+        return store().delete(AUTOPILOT_PAUSED).thenApply(deleted -> null);
+    }
+
+    private Kv store() {
+        return new Kv(groupClient.of(Coordination.STORE));
     }
 
     private CompletionStage<Void> ask(String endpoint, LongFunction<Request> request) {

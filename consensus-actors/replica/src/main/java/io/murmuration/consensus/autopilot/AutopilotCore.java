@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,7 +167,8 @@ public final class AutopilotCore {
         if (!leads) {
             Set<Long> live = node.fleet().instances().stream()
                     .filter(each -> each.member().isLive() && each.holds(group.clusterId()))
-                    .map(each -> each.advertisement().replicaId())
+                    .flatMap(each ->
+                            group.isStore() ? Stream.of(each.advertisement().replicaId()) : replicasAt(each.name()))
                     .collect(Collectors.toCollection(TreeSet::new));
             absenceTracker.observe(members.stream().map(ReplicaAddress::replica).toList(), live::contains, nowNanos);
         } else if (restTicks > 0) {
@@ -174,6 +176,11 @@ public final class AutopilotCore {
         } else if (!busy) {
             look();
         }
+    }
+
+    /** A node advertises only its replica of the store. Its others may have different ids. */
+    private Stream<Long> replicasAt(String name) {
+        return members.stream().filter(each -> each.node().equals(name)).map(ReplicaAddress::replica);
     }
 
     private void look() {

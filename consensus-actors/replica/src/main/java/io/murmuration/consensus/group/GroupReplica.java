@@ -625,7 +625,7 @@ public final class GroupReplica {
             requestDispatcher.localReads.tick();
             snapshots.tick();
             comparison.tick();
-            requestDispatcher.backupCopy.tick();
+            requestDispatcher.backupCopies.tick();
             context.heldRedirects.tick();
             // A tick of the watches may take long, so those that were missed are left out.
             if (ticks == 1 && context.isMachineAvailable()) {

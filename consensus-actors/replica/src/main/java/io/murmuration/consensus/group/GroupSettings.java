@@ -142,6 +142,20 @@ public record GroupSettings(
             }
         }
 
+        /** Returns these limits with a snapshot after that size at the latest. */
+        public Limits withLogOfAtMost(long bytes) {
+            return new Limits(
+                    turnEffort,
+                    snapshotEntries,
+                    Math.min(snapshotBytes, bytes),
+                    keptEntries,
+                    hashEvery,
+                    maxSessions,
+                    minTtlMillis,
+                    maxTtlMillis,
+                    sessionWindow);
+        }
+
         /** Returns the session limits that a new group starts with, and keeps. */
         SessionTable.Limits ofSessions() {
             SessionTable.Limits usual = SessionTable.Limits.DEFAULT;

@@ -36,7 +36,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
     final LocalReads localReads;
     final ReconfigurationHandler membership;
     final LeadershipTransfer leadershipTransfer;
-    final BackupCopy backupCopy;
+    final BackupCopies backupCopies;
     private final QueryExecutor queryExecutor;
     private final ReplicaContext context;
     private final WatchService watches;
@@ -51,7 +51,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         this.context = context;
         this.watches = watches;
         users = new UserRequests(context, watches);
-        backupCopy = new BackupCopy(context);
+        backupCopies = new BackupCopies(context);
         this.confirmations = confirmations;
         sessions = new SessionHandler(context);
         quota = new WriteAdmission(context);
@@ -236,7 +236,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         } else if (request instanceof Request.DescribeSession describe) {
             sessions.describe(origin, describe);
         } else if (request instanceof Request.CopyState copy) {
-            backupCopy.answer(origin, copy);
+            backupCopies.answer(origin, copy);
         } else {
             sessions.list(origin, request.id());
         }

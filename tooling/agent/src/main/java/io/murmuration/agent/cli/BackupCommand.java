@@ -51,7 +51,7 @@ final class BackupCommand implements Runnable {
     /** Saves a backup. */
     @Command(
             name = "save",
-            description = "Saves the store, and the application groups of which a node on this machine has a replica. "
+            description = "Saves the store and the groups of applications, through a node on this machine. "
                     + "The file gets its name when it is complete.")
     static final class Save extends NodeCommandOptions {
 

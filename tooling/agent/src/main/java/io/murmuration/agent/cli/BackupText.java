@@ -37,7 +37,7 @@ final class BackupText {
         return summary.head().missing().stream()
                 .map(group -> "group " + group
                         + (has(summary, group)
-                                ? " may be outdated: the node did not run it"
+                                ? " may be outdated: no leader has confirmed it"
                                 : " is missing: the node had no state of it"))
                 .toList();
     }

@@ -20,7 +20,7 @@ class BackupTextTest {
         assertThat(List.of(BackupText.of(summary), BackupText.of(new Backup.Restored(summary, 2, 2))))
                 .allSatisfy(lines -> assertThat(lines)
                         .contains(
-                                "group counter may be outdated: the node did not run it",
+                                "group counter may be outdated: no leader has confirmed it",
                                 "group memo is missing: the node had no state of it")
                         .noneMatch(line -> line.contains("no majority")));
     }

@@ -17,7 +17,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,23 +156,55 @@ class OwnGroupsTest {
     }
 
     @Test
+    void theAdminOfAGroupPausesTheAutopilotAndLeavesTheStateAlone() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+
+            cluster.await(group.admin().pauseAutopilot("disks"));
+
+            cluster.await(
+                    "it pauses", () -> cluster.await(group.admin().autopilot()).paused());
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aBackupAtANodeThatLagsHasEveryAcknowledgedCommand() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            for (Node node : cluster.nodes()) {
+                // A follower hears of a commit only with the next message of its leader.
+                cluster.await(group.apply("next"));
+                Backup backup = cluster.await(node.coordination().backup());
+
+                assertThat(backup.head().missing()).isEmpty();
+                assertThat(backup.positions().get(1).version())
+                        .isEqualTo(2 + cluster.nodes().indexOf(node));
+            }
+        }
+    }
+
+    @Test
     void backupsAtOnceHaveALargeGroupThatRunsOnlyElsewhere() throws IOException {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             Replicated<String, String> large = Replicated.of("memo", Padded::new, Memo.REPLICATED.codec());
             ReplicatedGroup<String, String> group =
                     cluster.node(3).coordination().run(large);
             cluster.await(group.apply("kept"));
+            List<CompletionStage<Backup>> all = new ArrayList<>();
+            for (int i = 0; i < 5; i++) {
+                all.add(cluster.node(1 + i % 2).coordination().backup());
+                cluster.await(group.apply("more"));
+            }
 
-            for (var taken : List.of(
-                    cluster.node(1).coordination().backup(),
-                    cluster.node(2).coordination().backup())) {
+            for (CompletionStage<Backup> taken : all) {
                 ByteArrayOutputStream file = new ByteArrayOutputStream();
                 cluster.await(taken).writeTo(file);
                 Backup.Summary backup = Backup.verify(new ByteArrayInputStream(file.toByteArray()));
 
                 assertThat(backup.head().missing()).isEmpty();
                 assertThat(backup.head().current()).isTrue();
-                assertThat(backup.groups().get(1).version()).isOne();
+                assertThat(backup.groups().get(1).version()).isGreaterThan(all.indexOf(taken));
                 assertThat(backup.bytes()).isGreaterThan(Padded.BYTES);
             }
         }

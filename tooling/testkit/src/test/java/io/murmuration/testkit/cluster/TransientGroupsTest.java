@@ -86,6 +86,21 @@ class TransientGroupsTest {
     }
 
     @Test
+    void aGroupWithASmallStateAndMuchHistoryFitsASmallStore() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1\nstore.quota = 8 MiB")) {
+            Instance crashed = startAndWrite(platform);
+            for (int i = 0; i < 100; i++) {
+                write(platform, crashed, "x".repeat(100_000));
+            }
+            platform.crash(platform.running);
+            platform.await(platform.restart(crashed).joined);
+
+            assertThat(read(platform, replace(platform, platform.running.get(0))))
+                    .hasSize(100_000);
+        }
+    }
+
+    @Test
     void aScheduledBackupHasAGroupThatTheLeaderHasNotRun() {
         try (Platform platform = platform()) {
             startAndWrite(platform);

@@ -83,7 +83,7 @@ final class DeploymentBugs {
                     .foundBy("NO_FALSE_ALARM"),
             Bug.of("arbiter", "a node that is replaced keeps its files")
                     .at("life.Generations", "life.leaveCluster(() -> files.setAside(why));", "")
-                    .foundBy("PROGRESS"));
+                    .foundBy("PROGRESS", "NO_FALSE_ALARM"));
 
     private DeploymentBugs() {}
 }

@@ -6,6 +6,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.client.ClientCore;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.wire.GroupId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -34,6 +35,11 @@ public record GroupClient(
     /** Returns a client with an order of its own. */
     public GroupClient inOrder() {
         return new GroupClient(group, client, deadline, timing, new OrderedCalls());
+    }
+
+    /** Returns a client of another group. */
+    public GroupClient of(String name) {
+        return new GroupClient(GroupId.of(name), client, deadline, timing);
     }
 
     public GroupClient within(Duration changed) {

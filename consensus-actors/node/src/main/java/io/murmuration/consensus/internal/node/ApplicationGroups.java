@@ -394,14 +394,16 @@ final class ApplicationGroups {
                     ? when(() -> !open.contains(name)).thenCompose(closed -> state(name, last))
                     : read(name);
         }
-        boolean seals = last && each.isOnlyVoter();
+        if (last && !(each.isOnlyVoter() && each.isReadyLeader())) {
+            // Its state machine may lag behind its log, as after a restart.
+            return stop(each).thenCompose(stopped -> read(name));
+        }
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
-        each.actor.tell(new RaftActor.Freeze(frozen, seals));
+        each.actor.tell(new RaftActor.Freeze(frozen, last));
         after(ANSWER, () -> frozen.cancel(false));
-        boolean isCurrent = each.hearsLeader() || each.isOnlyVoter();
         List<ReplicaSet> voters = List.of(each.configuration.voters());
         return frozen.thenApply(state -> new State(
-                        name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), isCurrent))
+                        name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), last))
                 .exceptionallyComposeAsync(
                         notNow -> last
                                 ? stop(each).thenCompose(stopped -> read(name))
@@ -410,7 +412,9 @@ final class ApplicationGroups {
     }
 
     private CompletionStage<State> read(String name) {
-        return withLog(name, () -> logs.read(name))
+        // A node that ends deletes its logs, but not those that it has set aside.
+        boolean ends = ended;
+        return withLog(name, () -> ends ? logs.readOrSetAside(name) : logs.read(name))
                 .handleAsync(
                         (state, failure) -> {
                             if (state == null && host.isRunning()) {
@@ -423,10 +427,7 @@ final class ApplicationGroups {
 
     /** Stops the replica of a group, and completes in the actor with all that it has. */
     private CompletionStage<State> lastState(String name) {
-        HostedReplica each = host.hosted(name);
-        return each == null || each.isOnlyVoter()
-                ? state(name, true).thenApplyAsync(state -> state, actor)
-                : stop(each).thenCompose(stopped -> read(name));
+        return state(name, true).thenApplyAsync(state -> state, actor);
     }
 
     /**

@@ -17,7 +17,6 @@ import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
-import io.murmuration.consensus.wire.GroupId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,9 +45,6 @@ public final class BackupCollector {
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration PATIENCE = Duration.ofSeconds(7);
-
-    /** Another backup or an election interrupts the copy of a group. */
-    private static final int TRIES = 5;
 
     /**
      * The cluster and the node of a backup.
@@ -104,7 +100,7 @@ public final class BackupCollector {
     private void addOthers(Backup ofNode, boolean current) {
         collected.set(ofNode);
         CompletableFuture<?>[] others = ofNode.head().missing().stream()
-                .map(name -> fetch(name, TRIES)
+                .map(name -> fetch(name, ofNode)
                         .thenAccept(found -> add(found, current))
                         .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
@@ -112,16 +108,15 @@ public final class BackupCollector {
         all.whenComplete((done, failure) -> finish());
     }
 
-    private CompletionStage<FrozenGroup> fetch(String name, int tries) {
-        GroupClient group = new GroupClient(GroupId.of(name), store.client(), ANSWER, store.timing());
-        return RemoteState.read(name, group).exceptionallyCompose(failure -> {
-            CoordinationException why = GroupClient.reasonOf(failure);
-            if (tries > 1 && why.reason() != Reason.DEADLINE && !outcome.isDone()) {
-                return fetch(name, tries - 1);
-            }
-            LOG.info("no leader has given its state for the backup: group={} reason={}", name, why.getMessage());
-            return CompletableFuture.failedStage(why);
-        });
+    /** Only a leader that a majority confirms knows that a state lacks nothing. */
+    private CompletionStage<FrozenGroup> fetch(String name, Backup ofNode) {
+        return RemoteState.read(name, store.of(name).within(ANSWER), ofNode.group(name), outcome::isDone)
+                .whenComplete((found, failure) -> {
+                    if (failure != null) {
+                        String why = GroupClient.reasonOf(failure).getMessage();
+                        LOG.info("no leader has given its state for the backup: group={} reason={}", name, why);
+                    }
+                });
     }
 
     private void add(FrozenGroup found, boolean current) {

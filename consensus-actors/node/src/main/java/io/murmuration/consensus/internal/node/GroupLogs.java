@@ -35,7 +35,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * What a node has of an application's group.
      *
      * @param frozen null if it has no state
-     * @param isCurrent false for a log that takes no part, while other voters may have gone on
+     * @param isCurrent whether it is certain that the group has acknowledged nothing beyond it
      */
     record State(String group, @Nullable FrozenGroup frozen, Parking.Log log, boolean isCurrent) {
 
@@ -141,6 +141,15 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             Parking.Log end = endOf(log, voters);
             FrozenGroup frozen = new FrozenGroup(group, snapshot.index(), end.term(), image.version(), image.content());
             return new State(group, frozen, end, voters.equals(List.of(ReplicaSet.of(identity.replicaId()))));
+        }
+    }
+
+    /** Does the same, and sets the log aside if that fails. */
+    State readOrSetAside(String group) {
+        try {
+            return read(group);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw new IllegalStateException("its files are kept in " + directory.setGroupAside(group), e);
         }
     }
 

@@ -8,6 +8,7 @@ import io.murmuration.consensus.autopilot.OwnReplica;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupEvent;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.Role;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import java.time.Duration;
@@ -93,6 +94,11 @@ final class HostedReplica {
                 .filter(each -> configuration.voters().contains(each.replica()))
                 .map(ReplicaAddress::node)
                 .toList();
+    }
+
+    /** Returns whether it leads, and has applied all entries of earlier terms. */
+    boolean isReadyLeader() {
+        return leader != null && leader.role() == Role.LEADER && leader.ready();
     }
 
     boolean isOnlyVoter() {

@@ -81,6 +81,9 @@ final class ReplicaHost {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
+    /** Backups and the store take the log of a group that does not run as a whole. */
+    private static final long GROUP_LOG_BYTES = 4 << 20;
+
     private static final String NO_REPLICA = "this node has no replica: ";
 
     private final ActorContext<CoordinationActor.Command> context;
@@ -310,7 +313,7 @@ final class ReplicaHost {
                 isStore || settings.isTransient() ? 0 : settings.wantedVotersOfGroups(),
                 settings.raft().core(replica, settings.heap()),
                 settings.raft().tick().toNanos(),
-                settings.raft().limits(),
+                isStore ? settings.raft().limits() : settings.raft().limits().withLogOfAtMost(GROUP_LOG_BYTES),
                 settings.heap().ofReplica(isStore, directory.isInHeap()));
     }
 
