@@ -169,18 +169,20 @@ class OwnGroupsTest {
     }
 
     @Test
-    void aBackupAtANodeThatLagsHasEveryAcknowledgedCommand() {
+    void aBackupDoesNotTrustAReplicaThatLags() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
-            ReplicatedGroup<String, String> group = runOnAll(cluster);
-            for (Node node : cluster.nodes()) {
-                // A follower hears of a commit only with the next message of its leader.
-                cluster.await(group.apply("next"));
-                Backup backup = cluster.await(node.coordination().backup());
+            Node lagging = cluster.leader();
+            Node founder = cluster.follower();
+            ReplicatedGroup<String, String> group = founder.coordination().run(Memo.REPLICATED);
+            cluster.await(group.apply("first"));
+            runOnAll(cluster);
 
-                assertThat(backup.head().missing()).isEmpty();
-                assertThat(backup.positions().get(1).version())
-                        .isEqualTo(2 + cluster.nodes().indexOf(node));
-            }
+            cluster.faults().cut(founder, lagging);
+            cluster.await(group.apply("unheard"));
+            Backup backup = cluster.await(lagging.coordination().backup());
+
+            assertThat(backup.head().missing()).containsExactly("memo");
+            assertThat(backup.head().current()).isFalse();
         }
     }
 
