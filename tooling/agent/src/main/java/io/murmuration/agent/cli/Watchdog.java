@@ -43,7 +43,10 @@ final class Watchdog implements AutoCloseable {
     /** A signal for the whole job, even SIGKILL, does not reach a session of its own. */
     private static final String APART = "command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
-    /** A process is stopped before its children are listed, so that it starts no further one. */
+    /**
+     * A process is stopped before its children are listed, so that it starts no further one. Those
+     * with the mark are stopped all at once, since each listing takes time.
+     */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
             proc=$1 program= line= timer=
@@ -71,6 +74,7 @@ final class Watchdog implements AutoCloseable {
               fi
             }
             sweep() {
+              kill -s STOP $program $(marked)
               [ -n "$program" ] && end "$program"
               quiet=0 rounds=0
               while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
@@ -139,6 +143,8 @@ final class Watchdog implements AutoCloseable {
     }
 
     private static Process quietly(ProcessBuilder helper) throws IOException {
+        // With these, bash would give up reading, or end at the first command that fails.
+        List.of("TMOUT", "SHELLOPTS").forEach(helper.environment()::remove);
         return helper.redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
