@@ -285,6 +285,13 @@ public final class Copies {
         return trial.keySet().iterator().next().equals(2);
     }
 
+    private static boolean mayHideOrder(Object collection) {
+        return WRAPPERS.contains(collection.getClass())
+                && (collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection)
+                        .spliterator()
+                        .hasCharacteristics(Spliterator.ORDERED);
+    }
+
     private static Change ofClass(Object original, Object copy, String remedy) {
         return Change.of("a " + original.getClass().getName() + " is read as a "
                 + copy.getClass().getName() + "; " + remedy);
@@ -298,7 +305,7 @@ public final class Copies {
         }
         if (original instanceof IdentityHashMap) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
-        } else if (WRAPPERS.contains(original.getClass()) && copy.getClass() != original.getClass()) {
+        } else if (mayHideOrder(original) && copy.getClass() != original.getClass()) {
             return ofClass(original, copy, "the wrapper may hide an order, so use a plain collection");
         } else if (original instanceof Properties all && !all.keySet().containsAll(all.stringPropertyNames())) {
             return Change.of("the defaults of Properties are not stored; copy them into it");

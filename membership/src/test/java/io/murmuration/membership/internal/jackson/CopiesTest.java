@@ -274,6 +274,8 @@ class CopiesTest {
                 new Any(Map.of("n", List.of(1, 1.5, "a", true, Long.MAX_VALUE))),
                 new Maybe(Optional.empty()),
                 new Ring(),
+                new Plain(Collections.synchronizedMap(new HashMap<>(TWO))),
+                new Tags(Collections.newSetFromMap(new ConcurrentHashMap<>())),
                 new Open().with("text"),
                 new Labels(Set.of("a")),
                 new Filter(Pattern.compile("(?i)spam")),
