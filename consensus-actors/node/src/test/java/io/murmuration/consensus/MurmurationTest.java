@@ -23,6 +23,7 @@ import java.net.ServerSocket;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("real-time")
 class MurmurationTest {
@@ -75,13 +76,15 @@ class MurmurationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lock", ".log"})
-    void anIdleNodeWhoseFileIsDeletedAnswersNoRead(String ending, @TempDir Path folder) throws Exception {
+    @CsvSource({"lock, false", ".log, false", ".log, true", ".snap, false"})
+    void anIdleNodeThatLosesAFileAnswersNoReadButGivesABackup(String ending, boolean isReplaced, @TempDir Path folder)
+            throws Exception {
         Map<String, Object> onDisk =
                 Map.of("murmuration.consensus.storage", "disk", "murmuration.consensus.data-dir", folder.toString());
         try (Murmuration node = Murmuration.start(settings(onDisk))) {
             node.awaitCluster(Duration.ofMinutes(1));
             Kv kv = node.coordination().kv().within(Duration.ofSeconds(1));
+            long revision = get(node.coordination().kv().put("kept", "yes"));
             CompletableFuture<String> stopped = new CompletableFuture<>();
             node.coordination()
                     .listen(
@@ -93,12 +96,19 @@ class MurmurationTest {
                             Runnable::run);
 
             try (Stream<Path> files = Files.list(folder.resolve("groups/store"))) {
-                Files.delete(files.filter(file -> file.toString().endsWith(ending))
+                Path lost = files.filter(file -> file.toString().endsWith(ending))
+                        .sorted()
                         .findFirst()
-                        .orElseThrow());
+                        .orElseThrow();
+                if (isReplaced) {
+                    Files.move(Files.copy(lost, folder.resolve("copy")), lost, StandardCopyOption.ATOMIC_MOVE);
+                } else {
+                    Files.delete(lost);
+                }
             }
 
             assertThat(get(stopped)).contains("was deleted");
+            assertThat(get(node.coordination().backup()).revision()).isEqualTo(revision);
             assertThat(kv.get("any").toCompletableFuture())
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()

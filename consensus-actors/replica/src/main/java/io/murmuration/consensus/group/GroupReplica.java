@@ -108,6 +108,7 @@ public final class GroupReplica {
     private String noSpace = "";
 
     private boolean diskFull;
+    private boolean hasLostLog;
 
     /** Whether it has started with an empty log. */
     private boolean isNew;
@@ -780,7 +781,7 @@ public final class GroupReplica {
      * @throws IllegalStateException if there is no complete state at the moment
      */
     public FrozenGroup freeze() {
-        if (failure != null || isReplacingState() || state.index() == 0) {
+        if ((failure != null && !hasLostLog) || isReplacingState() || state.index() == 0) {
             throw new IllegalStateException("this replica of group " + settings.group() + " has "
                     + (failure == null ? "no complete state yet: retry soon" : "stopped: ask another node"));
         }
@@ -799,6 +800,12 @@ public final class GroupReplica {
             context.stop(why);
             requestDispatcher.stop();
         }
+    }
+
+    /** Closes this replica. It can still be frozen, as its state may be all that is left. */
+    public void loseLog(String why) {
+        hasLostLog |= failure == null;
+        close(why);
     }
 
     /**

@@ -62,7 +62,7 @@ public interface Disk extends AutoCloseable {
         return false;
     }
 
-    /** Returns at once a file that {@link #space} has found deleted by another; empty if none. */
+    /** Returns at once a file that {@link #space} has found deleted or replaced; empty if none. */
     default String lostFile() {
         return "";
     }

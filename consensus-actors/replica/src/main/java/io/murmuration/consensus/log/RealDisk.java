@@ -7,11 +7,13 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -46,11 +48,16 @@ public final class RealDisk implements Disk {
     private static final Pattern OF_THE_SYSTEM = Pattern.compile("lost\\+found|\\.snapshot|\\.nfs[0-9a-f]+|\\.DS_Store"
             + "|(hs_err|replay)_pid\\d+\\.log|java_pid\\d+\\.hprof|core(\\.\\d+)?");
 
+    private static final Object ANY_KEY = new Object();
+
     private final Path directory;
     private volatile @Nullable LockFile lock;
 
-    /** The files that this disk has found or created, and has not deleted. */
-    private final Set<String> used = ConcurrentHashMap.newKeySet();
+    /**
+     * The segments and snapshots that this disk has found or made. One that is being written has
+     * its key, as only there a copy in its place does harm. Keys of closed files may change.
+     */
+    private final Map<String, Object> used = new ConcurrentHashMap<>();
 
     private volatile String lostFile = "";
 
@@ -95,7 +102,7 @@ public final class RealDisk implements Disk {
         used.remove(name);
         Files.deleteIfExists(path);
         RealFile file = new RealFile(path, new RandomAccessFile(path.toFile(), "rw"));
-        used.add(name);
+        note(name);
         try {
             byte[] zeros = new byte[(int) Math.min(sizeBytes, FILL_BYTES)];
             for (long at = 0; at < sizeBytes; at += zeros.length) {
@@ -121,8 +128,9 @@ public final class RealDisk implements Disk {
     public void rename(String from, String to) throws IOException {
         requireHeld();
         used.remove(from);
+        used.remove(to);
         Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE);
-        used.add(to);
+        note(to);
         // Callers sync the directory, once for several changes.
     }
 
@@ -143,7 +151,7 @@ public final class RealDisk implements Disk {
         LockFile taken = LockFile.take(directory, name);
         if (taken != null) {
             lock = taken;
-            used.addAll(list());
+            list().forEach(this::note);
         }
         return taken != null;
     }
@@ -168,8 +176,8 @@ public final class RealDisk implements Disk {
         if (files == null || free == Long.MAX_VALUE) {
             return Disk.super.space(); // which throws the reason why they cannot be listed
         }
-        // Writes to a deleted file still succeed.
-        used.stream().filter(this::isGone).findAny().ifPresent(name -> lostFile = name);
+        // Writes to a deleted or replaced file still succeed.
+        used.keySet().stream().filter(this::isGone).findAny().ifPresent(name -> lostFile = name);
         long taken = 0;
         for (java.io.File file : files) {
             String name = file.getName();
@@ -180,10 +188,29 @@ public final class RealDisk implements Disk {
         return new DiskSpace(free, taken);
     }
 
+    private void note(String name) {
+        if (FileNames.segmentNumber(name) > 0 || FileNames.isSnapshot(name)) {
+            used.put(name, ANY_KEY);
+        }
+    }
+
+    private Object keyOf(String name) throws IOException {
+        Object key = Files.readAttributes(directory.resolve(name), BasicFileAttributes.class)
+                .fileKey();
+        return key == null ? ANY_KEY : key;
+    }
+
+    /** Another thread may delete or replace the file meanwhile, but forgets its key first. */
     private boolean isGone(String name) {
-        Path path = directory.resolve(name);
-        boolean isOfLog = FileNames.segmentNumber(name) > 0 || FileNames.isSnapshot(name);
-        return isOfLog && Files.notExists(path) && used.contains(name) && Files.notExists(path);
+        Object known = used.get(name);
+        try {
+            Object key = keyOf(name);
+            return known != null && known != ANY_KEY && !known.equals(key) && used.get(name) == known;
+        } catch (NoSuchFileException deleted) {
+            return known != null && used.containsKey(name) && Files.notExists(directory.resolve(name));
+        } catch (IOException unknown) {
+            return false; // the next write reports a disk that fails
+        }
     }
 
     @Override
@@ -310,6 +337,7 @@ public final class RealDisk implements Disk {
             if (channel == null) {
                 channel = FileChannel.open(path, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
                 durable = channel;
+                used.replace(name(), keyOf(name()));
             }
             long at = position;
             while (bytes.hasRemaining()) {
@@ -335,6 +363,7 @@ public final class RealDisk implements Disk {
         public void close() throws IOException {
             try {
                 if (durable != null) {
+                    used.replace(name(), ANY_KEY);
                     durable.close();
                 }
             } finally {

@@ -186,8 +186,9 @@ public final class SegmentedLog implements LogStore, AutoCloseable {
         String file = disk.lostFile();
         return file.isEmpty()
                 ? ""
-                : "the file " + file + " in " + disk.place() + " was deleted: keep jobs that clean up away from the"
-                        + " data directory, and start again with an empty one, or from a backup if no other voter runs";
+                : "the file " + file + " in " + disk.place() + " was deleted or replaced: keep other"
+                        + " programs away from the data directory, save the state of this node with `murmuration backup"
+                        + " save` unless other voters work, and then start it again";
     }
 
     /**

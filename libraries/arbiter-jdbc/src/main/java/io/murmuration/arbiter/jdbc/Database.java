@@ -289,7 +289,8 @@ final class Database {
                     throw new SQLTimeoutException(UNCONFIRMED + "its time has run out, as when a standby is away");
                 }
                 if (isRecordInMariaDb(connection) && Dialect.hasGivenUpOnReplicas(connection)) {
-                    throw new SQLException(UNCONFIRMED + "semi-synchronous replication is enabled, and has no replica");
+                    throw new SQLException(UNCONFIRMED + "semi-synchronous replication has no replica; start one,"
+                            + " or turn that replication off");
                 }
                 return hasChanged;
             }

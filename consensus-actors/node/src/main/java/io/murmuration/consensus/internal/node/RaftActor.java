@@ -482,7 +482,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         // Reads and renewals of leases write nothing, so they would not notice.
         String notHeld = parts.log().whyNotHeld();
         if (!notHeld.isEmpty()) {
-            replica.close(notHeld);
+            replica.loseLog(notHeld);
             stop(notHeld);
             return;
         }
