@@ -46,7 +46,7 @@ public final class Backup {
      * @param current whether it includes everything that was acknowledged before it was requested;
      *     false if no majority answered, or if it has an earlier state of a missing group
      * @param missing groups whose present state no leader could provide. The backup may have an
-     *     earlier state of those that the node has a log of
+     *     earlier state of them
      */
     public record Head(long clusterId, String node, Instant taken, boolean current, List<String> missing) {
 
@@ -96,13 +96,23 @@ public final class Backup {
      */
     @InternalApi
     public Backup with(FrozenGroup found, boolean isStoreCurrent) {
+        List<String> missing = new ArrayList<>(head.missing());
+        missing.remove(found.group());
+        return with(found, isStoreCurrent, missing);
+    }
+
+    /** Does the same with an earlier state, so the group stays missing. */
+    @InternalApi
+    public Backup withEarlier(FrozenGroup found) {
+        return with(found, false, head.missing());
+    }
+
+    private Backup with(FrozenGroup found, boolean isStoreCurrent, List<String> missing) {
         List<FrozenGroup> all = new ArrayList<>(groups);
         all.removeIf(each -> each.group().equals(found.group()));
         all.add(found);
         // Two backups of the same state have equal positions.
         all.subList(1, all.size()).sort(Comparator.comparing(FrozenGroup::group));
-        List<String> missing = new ArrayList<>(head.missing());
-        missing.remove(found.group());
         boolean current = isStoreCurrent && all.stream().noneMatch(each -> missing.contains(each.group()));
         return new Backup(new Head(head.clusterId(), head.node(), head.taken(), current, missing), all);
     }

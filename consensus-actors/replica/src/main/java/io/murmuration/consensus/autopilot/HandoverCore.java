@@ -123,6 +123,9 @@ public final class HandoverCore {
     /** Reasons for waiting that end sooner are not told. */
     private static final long TOLD_AFTER_NANOS = 1_000_000_000L;
 
+    /** A group of an application is given to the store within the last such part of the time. */
+    private static final int PART_FOR_PARKING = 3;
+
     private final Node node;
     private final Goal goal;
     private final long patienceNanos;
@@ -224,7 +227,9 @@ public final class HandoverCore {
             this.replicas = replicas;
             this.replica = replica;
             this.isStore = isStore;
-            departure = new Departure(replica.own().get().id(), goal.isTransient(), now, Math.max(0, untilNanos - now));
+            // The store's last voter may have the same time limit, and must still take the log.
+            long until = isStore ? untilNanos : untilNanos - patienceNanos / PART_FOR_PARKING;
+            departure = new Departure(replica.own().get().id(), goal.isTransient(), now, Math.max(0, until - now));
         }
 
         /** The status is taken after the read, so it is not that of a former leader. */

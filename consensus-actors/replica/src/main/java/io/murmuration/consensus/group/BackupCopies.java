@@ -5,8 +5,6 @@ import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.machine.HeapEstimate;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +28,7 @@ final class BackupCopies {
             index = state.index();
             term = state.term();
             version = state.machine().version();
-            List<byte[]> parts = new ArrayList<>();
-            state.freeze().writeTo((part, length) -> parts.add(Arrays.copyOf(part, length)));
+            List<byte[]> parts = GroupImage.parts(state.freeze());
             ByteBuffer all = ByteBuffer.allocate(
                     parts.stream().mapToInt(part -> part.length).sum());
             parts.forEach(all::put);

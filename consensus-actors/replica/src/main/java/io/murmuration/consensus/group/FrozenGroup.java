@@ -1,6 +1,7 @@
 package io.murmuration.consensus.group;
 
 import io.murmuration.consensus.machine.Chunks;
+import java.util.List;
 
 /**
  * A snapshot of a group.
@@ -11,4 +12,9 @@ import io.murmuration.consensus.machine.Chunks;
  * @param version of the state machine; the store's version is its revision
  * @param content can be read once, by any one thread
  */
-public record FrozenGroup(String group, long index, long term, long version, Chunks content) {}
+public record FrozenGroup(String group, long index, long term, long version, Chunks content) {
+
+    public FrozenGroup with(List<byte[]> parts) {
+        return new FrozenGroup(group, index, term, version, GroupImage.chunks(parts));
+    }
+}

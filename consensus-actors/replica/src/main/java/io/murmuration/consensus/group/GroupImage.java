@@ -102,6 +102,13 @@ public final class GroupImage {
         return all;
     }
 
+    /** Reads all of a content, so that {@link #chunks} can give it more than once. */
+    public static List<byte[]> parts(Chunks content) {
+        List<byte[]> parts = new ArrayList<>();
+        content.writeTo((part, length) -> parts.add(Arrays.copyOf(part, length)));
+        return parts;
+    }
+
     public static Chunks chunks(List<byte[]> parts) {
         Iterator<byte[]> rest = parts.iterator();
         return () -> rest.hasNext() ? rest.next() : null;

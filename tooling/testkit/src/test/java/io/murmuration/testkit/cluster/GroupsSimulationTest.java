@@ -32,7 +32,7 @@ class GroupsSimulationTest {
     private static final int MOST_INSTANCES = 5;
 
     /** Among them are the times after which a log is given, and a leaving voter gives up. */
-    private static final int[] PAUSES_MILLIS = {0, 100, 1_000, 6_000, 22_000, 31_000};
+    private static final int[] PAUSES_MILLIS = {0, 100, 1_000, 6_000, 15_000, 31_000};
 
     @TempDir
     private Path folder;

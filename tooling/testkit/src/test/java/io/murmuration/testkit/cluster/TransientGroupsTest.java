@@ -12,6 +12,7 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +98,53 @@ class TransientGroupsTest {
 
             assertThat(read(platform, replace(platform, platform.running.get(0))))
                     .hasSize(100_000);
+        }
+    }
+
+    /** The others cannot be removed beside an absent voter, so they give their logs. */
+    @Test
+    void instancesThatStopWithAVoterThatHasNotRunTheGroupKeepItsLastWrite() {
+        try (Platform platform = platform()) {
+            List<Instance> three = threeVoters(platform);
+            platform.crash(three);
+            List<Instance> returned = three.stream().map(platform::restart).toList();
+            returned.forEach(each -> platform.await(each.joined));
+            GroupStatus store = platform.status();
+            String leader = store.replicas().stream()
+                    .map(each -> each.address())
+                    .filter(each -> each.replica() == store.leader())
+                    .findAny()
+                    .orElseThrow()
+                    .node();
+            List<Instance> others = returned.stream()
+                    .filter(each -> !each.name().equals(leader))
+                    .toList();
+            others.forEach(each -> each.coordination.run(Memo.REPLICATED));
+            write(platform, others.get(0), "of two");
+
+            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("of two");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMachineThatGivesNoSnapshotCostsNoBackup(boolean crashes) {
+        try (Platform platform = platform()) {
+            startAndWrite(platform);
+            Instance next = afterStopOfAll(platform);
+            platform.await(next.coordination
+                    .run(Replicated.of("memo", Mute::new, Memo.REPLICATED.codec()))
+                    .apply("later"));
+            platform.await(next.coordination.kv().put("key", "value"));
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            if (crashes) {
+                platform.crash(platform.running);
+            }
+            Instance last = afterStopOfAll(platform);
+
+            assertThat(platform.await(last.coordination.kv().get("key"))).isPresent();
+            assertThat(read(platform, last)).isEqualTo(crashes ? "kept" : "later");
         }
     }
 
@@ -383,7 +431,7 @@ class TransientGroupsTest {
     void aSuccessorThatRunsTheGroupJustAsItsVoterGivesUpKeepsIt() {
         try (Platform platform = platform()) {
             Instance old = startAndWrite(platform);
-            for (int millis = 21_000; millis < 23_000; millis += 130) {
+            for (int millis = 13_700; millis < 15_700; millis += 130) {
                 Instance next = platform.start(1).get(0);
                 write(platform, old, "before " + millis);
                 ActorSystem<?> system = next.process.system();
@@ -492,6 +540,27 @@ class TransientGroupsTest {
         } finally {
             logger.detachAppender(lines);
         }
+    }
+
+    private static final class Mute implements Replicated.Machine<String, String> {
+
+        @Override
+        public String apply(String command) {
+            return command;
+        }
+
+        @Override
+        public String answer(String question) {
+            return question;
+        }
+
+        @Override
+        public byte[] snapshot() {
+            throw new IllegalStateException("not now");
+        }
+
+        @Override
+        public void restore(byte[] snapshot) {}
     }
 
     private static final class Forgetful implements Replicated.Machine<String, String> {

@@ -92,7 +92,13 @@ public final class BackupFolder implements BackupPlace {
                         .orElse(taken));
         Path temporary = folder.resolve(name + TEMPORARY);
         try {
-            writeChecked(backup, temporary, bytes -> {});
+            List<Path> before = files(END);
+            writeChecked(
+                    before.isEmpty()
+                            ? backup
+                            : Rotation.inheriting(backup, () -> Files.newInputStream(before.get(before.size() - 1))),
+                    temporary,
+                    bytes -> {});
             Path file = folder.resolve(name + END);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             new RealDisk(folder).syncDirectory();

@@ -37,8 +37,9 @@ public final class TransientBackups {
      * The backup from which the next cluster continues.
      *
      * @param isFinal whether no cluster has acknowledged anything after it
+     * @param missing the groups of applications that may have gone on after their state in it
      */
-    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes) {
+    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes, List<String> missing) {
 
         public String name() {
             return saved.file();
@@ -116,7 +117,12 @@ public final class TransientBackups {
                 boolean isFinal = (record == null || clusters().follows(saved.cluster(), record.cluster()))
                         ? there.contains(BackupNames.mark(each.name()))
                         : record.isWhole() && saved.equals(recorded);
-                return Optional.of(new Best(saved, isFinal, summary.head().taken(), summary.bytes()));
+                return Optional.of(new Best(
+                        saved,
+                        isFinal,
+                        summary.head().taken(),
+                        summary.bytes(),
+                        summary.head().missing()));
             }
         }
         return Optional.empty();
@@ -255,9 +261,13 @@ public final class TransientBackups {
         older.removeIf(
                 each -> each.revision() > backup.revision() || each.name().equals(name));
         older.sort(order(there));
+        Backup whole = older.isEmpty()
+                ? backup
+                : Rotation.inheriting(
+                        backup, () -> stream(older.get(older.size() - 1).name()));
         makeRoom(older, false);
         try {
-            put(name, backup, older, progress);
+            put(name, whole, older, progress);
         } catch (IOException e) {
             failed(e);
             throw e;

@@ -12,6 +12,7 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
@@ -402,7 +403,9 @@ final class ApplicationGroups {
         each.actor.tell(new RaftActor.Freeze(frozen, last));
         after(ANSWER, () -> frozen.cancel(false));
         List<ReplicaSet> voters = List.of(each.configuration.voters());
-        return frozen.thenApply(state -> new State(
+        // If the application gives no snapshot, that shows only when the content is read.
+        return frozen.thenApply(state -> state.with(GroupImage.parts(state.content())))
+                .thenApply(state -> new State(
                         name, state, new Parking.Log(each.replica, state.term(), state.index(), voters), last))
                 .exceptionallyComposeAsync(
                         notNow -> last

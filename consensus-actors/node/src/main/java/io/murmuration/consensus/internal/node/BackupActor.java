@@ -164,6 +164,8 @@ final class BackupActor extends AbstractBehavior<BackupActor.Command> {
             parts.events().accept(new ReplicaHostCommand.SavedBackup(new CoordinationEvent.BackedUp(file, "")));
         } catch (IOException e) {
             return failed(FileErrors.text(e));
+        } catch (RuntimeException e) {
+            return failed(e.toString());
         } finally {
             callOff.run();
         }

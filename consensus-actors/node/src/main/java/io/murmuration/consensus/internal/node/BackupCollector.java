@@ -235,7 +235,7 @@ public final class BackupCollector {
         }
         boolean current = freeze.current() && outdated.isEmpty();
         if (freeze.last() && !current) {
-            LOG.warn("the final backup may lack the last writes of a group that this node has not run");
+            LOG.warn("the final backup may lack the last writes of groups that have other voters: groups={}", outdated);
         }
         // Their state stays in the backup, as it may be all that is left of them.
         missing.addAll(outdated);

@@ -286,6 +286,9 @@ final class TransientStorage {
 
     /** Returns where the cluster comes from, if it may lack acknowledged writes; else empty. */
     private String logOrigin(Origin origin, Optional<Best> found, boolean isFirst) {
+        found.filter(each ->
+                        each.name().equals(origin.backup()) && !each.missing().isEmpty())
+                .ifPresent(each -> LOG.warn("the backup may lack writes of groups: groups={}", each.missing()));
         if (origin.backup().isEmpty() && isFirst) {
             LOG.info("cluster founded with an empty store: backups={}", backups == null ? "off" : "none found");
             return "";
