@@ -20,13 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class StoredDirectory {
 
-    /** The longest time to live that a group grants: sessions outlive every test. */
+    /**
+     * The longest time to live that a group grants: sessions outlive every test. The first call to
+     * a group of version 1 waits until 128 MiB of segments are read.
+     */
     private static final String SETTINGS = """
             murmuration.consensus {
               storage = disk
               expect = 1
               store.quota = 64 MiB
-              client { session-ttl = 24 h, candidate-ttl = 24 h, attempt = 100 ms }
+              client { session-ttl = 24 h, candidate-ttl = 24 h, attempt = 100 ms, deadline = 50 s }
               locks.session-ttl = 24 h
             }
             """;
