@@ -39,10 +39,12 @@ public record Pending(
 
         private static final int BYTES = 17;
 
-        /** Reads it from a stored value, without copying the message. */
+        /**
+         * Reads it from a stored value. The compiler C2 of Java 17 reads zeros from the clone of a
+         * short copy with a constant length, so this makes no such copy.
+         */
         static Source of(Bytes value) {
-            return read(new Input(
-                    ByteBuffer.wrap(EntityKeys.part(value, 1, 1 + BYTES).toArray())));
+            return read(new Input(ByteBuffer.wrap(value.toArray(), 1, BYTES)));
         }
 
         static Source read(Input in) {
