@@ -37,7 +37,7 @@ final class Stashes {
     /** A behavior may also refer to all services of its application. */
     private static final int MAX_OBJECTS = 1_000;
 
-    /** Of one collection, apart from stashes. */
+    /** The search reads this many elements of a collection. Stashes among them do not count. */
     private static final int MAX_ELEMENTS = 200;
 
     private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
