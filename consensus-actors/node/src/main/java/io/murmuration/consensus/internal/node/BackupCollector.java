@@ -59,7 +59,7 @@ public final class BackupCollector {
     private final CompletableFuture<Backup> outcome = new CompletableFuture<>();
     private long revision;
 
-    /** What there is so far; null until the node has returned its state. */
+    /** The backup with the groups fetched so far; null until the node has returned its state. */
     private final AtomicReference<@Nullable Backup> collected = new AtomicReference<>();
 
     private BackupCollector(Consumer<ReplicaHostCommand> node, GroupClient store, Timing timing) {
