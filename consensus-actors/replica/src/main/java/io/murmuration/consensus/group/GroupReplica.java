@@ -108,7 +108,6 @@ public final class GroupReplica {
     private String noSpace = "";
 
     private boolean diskFull;
-    private boolean hasLostLog;
 
     /** Whether it has started with an empty log. */
     private boolean isNew;
@@ -781,7 +780,7 @@ public final class GroupReplica {
      * @throws IllegalStateException if there is no complete state at the moment
      */
     public FrozenGroup freeze() {
-        if ((failure != null && !hasLostLog) || isReplacingState() || state.index() == 0) {
+        if ((failure != null && !failure.keepsState()) || isReplacingState() || state.index() == 0) {
             throw new IllegalStateException("this replica of group " + settings.group() + " has "
                     + (failure == null ? "no complete state yet: retry soon" : "stopped: ask another node"));
         }
@@ -802,22 +801,19 @@ public final class GroupReplica {
         }
     }
 
-    /** Closes this replica. It can still be frozen, as its state may be all that is left. */
-    public void loseLog(String why) {
-        hasLostLog |= failure == null;
-        close(why);
-    }
-
     /**
      * Returns the last state of the group, and closes this replica.
      *
-     * @throws IllegalStateException if another replica votes, or there is no complete state
+     * @throws IllegalStateException if another replica votes, or the state may lack entries
      */
     public FrozenGroup seal() {
         if (!isOnlyVoter() || (context.gate.hasArbiter() && !staysOnlyVoter())) {
             throw new IllegalStateException("this replica is not the only voter of group " + settings.group());
         }
         FrozenGroup last = freeze();
+        if (failure != null) {
+            throw new IllegalStateException("this replica has stopped: " + failure.why());
+        }
         // A write that was acknowledged after this point would be missing from the last state.
         close("it was the last voter, and its node stops");
         return last;

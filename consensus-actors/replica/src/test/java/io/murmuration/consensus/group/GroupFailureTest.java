@@ -1,6 +1,7 @@
 package io.murmuration.consensus.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.ReadMode;
@@ -85,6 +86,19 @@ class GroupFailureTest {
             assertThat(failed.outcome()).isEqualTo(Outcome.NOT_DONE);
             assertThat(failed.message()).contains("no room");
         });
+    }
+
+    @Test
+    void aReplicaWhoseLogHasFailedGivesItsStateButNotAsTheLastOne() {
+        Cluster cluster = new Cluster(1);
+        Node leader = cluster.leader();
+        long applied = leader.replica.freeze().index();
+
+        leader.replica.logFailed("a file was deleted");
+        cluster.settle();
+
+        assertThat(leader.replica.freeze().index()).isEqualTo(applied);
+        assertThatThrownBy(leader.replica::seal).hasMessageContaining("a file was deleted");
     }
 
     @Test

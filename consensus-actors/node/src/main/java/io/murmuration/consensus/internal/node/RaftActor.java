@@ -482,8 +482,7 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
         // Reads and renewals of leases write nothing, so they would not notice.
         String notHeld = parts.log().whyNotHeld();
         if (!notHeld.isEmpty()) {
-            replica.loseLog(notHeld);
-            stop(notHeld);
+            replica.logFailed(notHeld);
             return;
         }
         replica.diskHas(log.space());
