@@ -48,6 +48,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,9 @@ public final class Copies {
             Collections.newSetFromMap(new HashMap<>()).getClass(),
             Collections.synchronizedMap(Map.of()).getClass(),
             Collections.checkedMap(Map.of(), Object.class, Object.class).getClass());
+
+    private static final Class<?> UNMODIFIABLE_MAP =
+            Collections.unmodifiableMap(new HashMap<>()).getClass();
 
     /** A number in a tree of JSON may come back as another class with the same digits. */
     private static final Comparator<JsonNode> LEAVES = (first, second) -> first.equals(second)
@@ -273,11 +277,26 @@ public final class Copies {
         return all.hasCharacteristics(Spliterator.SORTED) ? Optional.of(all) : Optional.empty();
     }
 
+    /** A view hides its map, but a read through it moves the entry. */
+    private static boolean showsAccessOrder(Object view) {
+        if (view.getClass() != UNMODIFIABLE_MAP || !(view instanceof Map<?, ?> map) || map.size() < 2) {
+            return false;
+        }
+        List<?> keys = new ArrayList<>(map.keySet());
+        Consumer<Object> read = map::get;
+        read.accept(keys.get(0));
+        boolean hasMoved = !Objects.equals(keys.get(0), map.keySet().iterator().next());
+        if (hasMoved) {
+            keys.forEach(read); // This restores the order.
+        }
+        return hasMoved;
+    }
+
     /** The JDK does not tell, so a clone is tried. A subclass sets its order itself. */
     @SuppressWarnings("unchecked") // the clone is emptied first
     private static boolean isInAccessOrder(Object map) {
         if (map.getClass() != LinkedHashMap.class) {
-            return false;
+            return showsAccessOrder(map);
         }
         Map<Object, Object> trial = (Map<Object, Object>) ((LinkedHashMap<?, ?>) map).clone();
         trial.clear();

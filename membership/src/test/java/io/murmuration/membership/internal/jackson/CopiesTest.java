@@ -166,6 +166,12 @@ class CopiesTest {
         }
     }
 
+    private static Map<Integer, String> inAccessOrder() {
+        Map<Integer, String> recent = new LinkedHashMap<>(4, 1, true);
+        recent.putAll(TWO);
+        return recent;
+    }
+
     private static Properties withDefault() {
         Properties defaults = new Properties();
         defaults.setProperty("colour", "red");
@@ -221,6 +227,7 @@ class CopiesTest {
                 Arguments.of(new Hashes(withoutEquals(9, i -> i == 4 ? List.of(4L) : List.of(i))), "with its class"),
                 Arguments.of(new Plain(new LinkedHashMap<>(4, 1, true)), "access order"),
                 Arguments.of(new Plain(Collections.synchronizedMap(new LinkedHashMap<>(4, 1, true))), "wrapper"),
+                Arguments.of(new Plain(Collections.unmodifiableMap(inAccessOrder())), "access order"),
                 Arguments.of(new Tags(Collections.newSetFromMap(new LinkedHashMap<>(4, 1, true))), "wrapper"),
                 Arguments.of(new Tasks(Collections.asLifoQueue(new ArrayDeque<>())), "wrapper"),
                 Arguments.of(new Seats(BitSet.valueOf(new long[] {5})), "not equal"),
@@ -275,6 +282,7 @@ class CopiesTest {
                 new Maybe(Optional.empty()),
                 new Ring(),
                 new Plain(Collections.synchronizedMap(new HashMap<>(TWO))),
+                new Plain(Collections.unmodifiableMap(new LinkedHashMap<>(TWO))),
                 new Tags(Collections.newSetFromMap(new ConcurrentHashMap<>())),
                 new Open().with("text"),
                 new Labels(Set.of("a")),
