@@ -87,6 +87,9 @@ class StashedMessagesTest {
                 stash -> Behaviors.receive(String.class)
                         .onMessageEquals("loaded", () -> Guards.unstashAll(stash, ready(entity)))
                         .onMessageEquals("loaded, unguarded", () -> stash.unstashAll(ready(entity)))
+                        .onMessageEquals("again", () -> Guards.unstashAll(stash, wrapping(entity, stash)))
+                        .onMessageEquals("again, unguarded", () -> stash.unstashAll(wrapping(entity, stash)))
+                        .onMessageEquals("elsewhere", () -> Guards.unstashAll(stash, moving(entity)))
                         .onMessageEquals("throw", StashedMessagesTest::fail)
                         .onMessageEquals("give up", () -> {
                             stash.clear();
@@ -94,6 +97,23 @@ class StashedMessagesTest {
                         })
                         .onAnyMessage(message -> stash(stash, message))
                         .build());
+    }
+
+    /** Handles the message "now" at once, and stashes each other one as another object. */
+    private Behavior<String> wrapping(EntityContext entity, StashBuffer<String> stash) {
+        return Behaviors.receiveMessage(message -> switch (message) {
+            case "throw" -> fail();
+            case "loaded" -> Guards.unstashAll(stash, ready(entity));
+            case "now" -> handled.add(message) ? Behaviors.same() : fail();
+            default -> stash(stash, "<" + message + ">");
+        });
+    }
+
+    private Behavior<String> moving(EntityContext entity) {
+        return Behaviors.receiveMessage(first -> Behaviors.withStash(10, other -> {
+            other.stash("<" + first + ">");
+            return wrapping(entity, other);
+        }));
     }
 
     private static Behavior<String> stash(StashBuffer<String> stash, String message) {
@@ -123,6 +143,41 @@ class StashedMessagesTest {
         tell("loaded");
 
         assertThat(handled).containsExactly("[wrap]", "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"again", "again, unguarded", "elsewhere"})
+    void itComesAgainIfItWasStashedAgainAsAnotherObject(String how) {
+        send("first");
+        tell("plain");
+        tell(how);
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"again", "again, unguarded", "elsewhere"})
+    void itIsHandledOnceAsAnotherObject(String how) {
+        send("first");
+        tell(how);
+        tell("loaded");
+        pass(70);
+
+        assertThat(handled).containsExactly("<first>");
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void itIsNotTakenForALaterMessageThatIsStashedAgain() {
+        send("now");
+        tell("plain");
+        tell("again");
+        tell("throw");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("now");
     }
 
     @Test
@@ -277,8 +332,8 @@ class StashedMessagesTest {
                 .mapToObj(n -> new Row(new Object(), new Object(), new Object(), new Object(), new Object()))
                 .toList();
         behavior = entity -> Behaviors.withStash(10, stash -> {
-            Map<String, List<?>> lanes =
-                    Collections.synchronizedMap(new TreeMap<>(Map.of("data", data, "slow", List.of(stash))));
+            List<?> view = Collections.unmodifiableList(new ArrayList<>(List.of(stash)));
+            Map<String, List<?>> lanes = Collections.synchronizedMap(new TreeMap<>(Map.of("data", data, "slow", view)));
             return Behaviors.receiveMessage(message -> {
                 @SuppressWarnings("unchecked") // that lane has only the stash
                 StashBuffer<String> lane =

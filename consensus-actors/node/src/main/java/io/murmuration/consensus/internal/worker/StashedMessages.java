@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,13 @@ final class StashedMessages {
 
     private static final class Waiting {
         final Stored message;
-        final Object element;
         final Stashes stashes;
+
+        /** The message, or what the behavior has stashed in its place. */
+        Object element;
+
+        /** The elements that are certainly not in its place. */
+        Set<Object> others;
 
         /** Completes with the work that confirms it. */
         final CompletableFuture<CompletionStage<?>> handled = new CompletableFuture<>();
@@ -41,10 +47,50 @@ final class StashedMessages {
         /** Whether the behavior has certainly got it from the stash. */
         boolean isUnstashed;
 
+        /** Whether the behavior has gone on to another element since then. */
+        boolean isPassed;
+
         Waiting(Stored message, Object element, Stashes stashes) {
             this.message = message;
             this.element = element;
             this.stashes = stashes;
+            others = stashes.elements();
+        }
+
+        void unstashes(Object next) {
+            if (isUnstashed && !isPassed) {
+                findCopy();
+                isPassed = isUnstashed;
+            }
+            if (next == element) {
+                others = stashes.elements();
+                isUnstashed = true;
+                isPassed = false;
+            }
+        }
+
+        /** Returns whether it is in a stash of this behavior, as itself or as another object. */
+        boolean isStashed(ActorContext<?> actor, Behavior<?> now) {
+            if (!stashes.have(element)) {
+                if (isPassed) {
+                    others.addAll(stashes.elements());
+                }
+                // It may have gone to another stash.
+                stashes.follow(actor, now);
+                findCopy();
+            }
+            others = stashes.elements();
+            isUnstashed &= !others.contains(element);
+            isPassed &= isUnstashed;
+            return others.contains(element);
+        }
+
+        private void findCopy() {
+            Object copy = stashes.have(element) ? element : stashes.lastBeside(others);
+            if (copy != null) {
+                element = copy;
+                isUnstashed = false;
+            }
         }
     }
 
@@ -101,7 +147,7 @@ final class StashedMessages {
 
     /** The behavior gets an element of a stash. */
     void unstashes(Object element) {
-        all.forEach(each -> each.isUnstashed |= each.element == AkkaStash.commandOf(element));
+        all.forEach(each -> each.unstashes(AkkaStash.commandOf(element)));
     }
 
     /** The behavior has named work that confirms its message, which may be one from a stash. */
@@ -125,12 +171,7 @@ final class StashedMessages {
     }
 
     private boolean hasLeft(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
-        if (!waiting.stashes.have(waiting.element)) {
-            // It may have gone to another stash.
-            waiting.stashes.follow(actor, now);
-        }
-        if (waiting.stashes.have(waiting.element)) {
-            waiting.isUnstashed = false;
+        if (waiting.isStashed(actor, now)) {
             return false;
         } else if (Behavior.isAlive(now) || waiting.isUnstashed) {
             // The name of a reminder may be used again, so it does not identify one.

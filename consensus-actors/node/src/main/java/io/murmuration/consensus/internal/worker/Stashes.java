@@ -42,6 +42,7 @@ final class Stashes {
 
     private static final String AKKA = Behavior.class.getPackageName().replace("actor.typed", "");
     private static final String TYPED = Behavior.class.getPackageName();
+    private static final String VIEWS = Collections.class.getName() + "$";
     private static final Field OWNER = AkkaStash.field(StashBufferImpl.class, "ctx");
 
     private static final List<Class<?>> WITHOUT_STASH = List.of(
@@ -70,14 +71,14 @@ final class Stashes {
         }
     };
 
-    /** Those of the JDK, apart from views of lists and sets, which may load from a database. */
+    /** Those of the JDK, apart from most views, whose collection may load from a database. */
     private static final ClassValue<Boolean> IS_PLAIN_COLLECTION = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             String name = type.getName();
             return (Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type))
                     && name.startsWith("java.util.")
-                    && (!name.startsWith("java.util.Collections$")
+                    && (!name.startsWith(VIEWS)
                             || name.contains("Singleton")
                             || name.contains("Synchronized")
                             || name.endsWith("Map"));
@@ -113,10 +114,24 @@ final class Stashes {
                 }
             } else if (seen.add(each)) {
                 referredBy(each, open);
-                if (IS_PLAIN_COLLECTION.get(each.getClass())) {
+                if (IS_PLAIN_COLLECTION.get(each.getClass()) || isViewOfPlain(each)) {
                     elementsOf(each, open, later);
                 }
             }
+        }
+    }
+
+    /** A view returns the spliterator of its collection, whose class tells what that is. */
+    private static boolean isViewOfPlain(Object object) {
+        if (!(object instanceof Collection<?> view)
+                || !view.getClass().getName().startsWith(VIEWS)) {
+            return false;
+        }
+        try {
+            Class<?> owner = view.spliterator().getClass().getEnclosingClass();
+            return owner != null && IS_PLAIN_COLLECTION.get(owner);
+        } catch (RuntimeException ofLibrary) {
+            return false;
         }
     }
 
@@ -176,6 +191,21 @@ final class Stashes {
             }
         }
         return null;
+    }
+
+    /** Returns the elements of all stashes, by their identity. */
+    Set<Object> elements() {
+        Set<Object> all = Collections.newSetFromMap(new IdentityHashMap<>());
+        sizes.keySet().forEach(stash -> each(stash, all::add));
+        return all;
+    }
+
+    /** Returns the last element that is not one of these; null if there is none. */
+    @Nullable
+    Object lastBeside(Set<Object> known) {
+        AtomicReference<@Nullable Object> last = new AtomicReference<>();
+        sizes.keySet().forEach(stash -> each(stash, next -> last.set(known.contains(next) ? last.get() : next)));
+        return last.get();
     }
 
     /** Returns whether one of the stashes has this very object. */
