@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which logs of an application's group the store has got. A transient node <i>gives</i> it a log
- * that would end with the node, or whose group it does not run. That replica stays stopped until it
- * takes its log back, and the store keeps the most advanced of these logs.
+ * Which logs of an application's group the store has got. A node <i>gives</i> it a log that would
+ * end with the node, or whose group it does not run. That replica stays stopped until it takes its
+ * log back, and the store keeps the most advanced of these logs.
  *
  * <p>The group is <i>parked</i> once a majority of its voters have given theirs. As in an election,
  * the others then have no majority, and the most advanced log has every committed entry. The next

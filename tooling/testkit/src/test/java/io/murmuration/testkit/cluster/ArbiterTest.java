@@ -93,7 +93,7 @@ class ArbiterTest {
                 .orElse("nothing");
     }
 
-    private static ArbiterWatch.Status status(Instance instance) {
+    static ArbiterWatch.Status status(Instance instance) {
         return ArbiterWatch.get(instance.process.system()).status().orElseThrow();
     }
 

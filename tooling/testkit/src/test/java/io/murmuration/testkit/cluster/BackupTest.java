@@ -8,6 +8,8 @@ import io.murmuration.consensus.Backup.Summary;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.Held;
+import io.murmuration.consensus.Kv;
+import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.ReadMode;
@@ -28,6 +30,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 class BackupTest {
@@ -83,8 +87,10 @@ class BackupTest {
         }
     }
 
-    @Test
-    void aBackupContainsTheGroupsOfApplications() throws IOException {
+    /** The first node has the only log of the group after the restore. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aBackupContainsTheGroupsOfApplications(int runsFirst) throws IOException {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             cluster.nodes().forEach(node -> node.coordination().run(Memo.REPLICATED));
             cluster.await(cluster.node(1).coordination().ask(Memo.REPLICATED).apply("kept"));
@@ -93,10 +99,23 @@ class BackupTest {
 
             restore(cluster, file);
 
-            cluster.node(1).coordination().run(Memo.REPLICATED);
-            assertThat(cluster.await(
-                            cluster.node(3).coordination().ask(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
-                    .isEqualTo("kept");
+            Kv kv = cluster.node(3).coordination().kv();
+            cluster.time().advance(Duration.ofSeconds(70));
+            assertThat(cluster.await(kv.get("/_groups/memo")))
+                    .as("a group that nobody wants")
+                    .isEmpty();
+
+            cluster.node(runsFirst).coordination().run(Memo.REPLICATED);
+            cluster.time().advance(Duration.ofSeconds(35));
+
+            ReplicatedGroup<String, String> group =
+                    cluster.node(3).coordination().ask(Memo.REPLICATED);
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+            cluster.await(group.apply("later"));
+            cluster.nodes().forEach(node -> node.coordination().run(Memo.REPLICATED));
+            cluster.await("all vote", () -> OwnGroupsTest.voters(cluster, group).size() == 3);
+            cluster.faults().crash(cluster.node(2));
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("later");
         }
     }
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Transient instances start, stop, crash and are cut off as a seed says, and run the group of an
- * application early, late or never. No disk is lost, so no acknowledged write may be, and the group
- * must answer once all run it.
+ * Instances start, stop, crash and are cut off as a seed says, and run the group of an application
+ * early, late or never. No disk is lost, so no acknowledged write may be, and the group must answer
+ * at each instance that runs it.
  */
 @Tag("cluster")
 @Tag("simulations")
@@ -33,6 +33,8 @@ class GroupsSimulationTest {
 
     /** Among them are the times after which a log is given, and a leaving voter gives up. */
     private static final int[] PAUSES_MILLIS = {0, 100, 1_000, 6_000, 15_000, 31_000};
+
+    private static final Duration UNTIL_GIVEN = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder;
@@ -45,9 +47,18 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aGroupKeepsEachAcknowledgedWrite(long seed) {
-        String settings = "transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"";
+        play(seed, "transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"", false);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void soDoesOneOnVolumes(long seed) {
+        play(seed, "expect = 3\ninitial-members = [node-1, node-2, node-3]", true);
+    }
+
+    private static void play(long seed, String settings, boolean hasVolumes) {
         try (Platform platform = new Platform(settings)) {
-            Run run = new Run(platform, new SplittableRandom(seed));
+            Run run = new Run(platform, new SplittableRandom(seed), hasVolumes);
             try {
                 run.play();
             } catch (AssertionError | RuntimeException e) {
@@ -62,16 +73,18 @@ class GroupsSimulationTest {
         private final Platform platform;
         private final SplittableRandom random;
         private final Set<Instance> withGroup = new HashSet<>();
+        private final boolean hasVolumes;
         private int written;
         private int acknowledged;
 
-        Run(Platform platform, SplittableRandom random) {
+        Run(Platform platform, SplittableRandom random, boolean hasVolumes) {
+            this.hasVolumes = hasVolumes;
             this.platform = platform;
             this.random = random;
         }
 
         void play() {
-            Instance first = platform.start(1).get(0);
+            Instance first = platform.start(hasVolumes ? 3 : 1).get(0);
             run(first);
             write(first);
             for (int step = 0; step < STEPS; step++) {
@@ -79,6 +92,10 @@ class GroupsSimulationTest {
                 pause();
                 some().stream().filter(withGroup::contains).forEach(this::write);
             }
+            Instance last = some().get(0);
+            run(last);
+            platform.pass(UNTIL_GIVEN);
+            platform.await("one that runs the group reads it", () -> reads(last));
             platform.running.forEach(this::run);
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
             assertThat(acknowledged).as("acknowledged writes").isPositive();
@@ -105,7 +122,9 @@ class GroupsSimulationTest {
         private void stop(List<Instance> chosen) {
             note("stop", chosen);
             platform.stop(chosen);
-            if (platform.running.isEmpty()) {
+            if (hasVolumes) {
+                restart(chosen);
+            } else if (platform.running.isEmpty()) {
                 start();
             }
         }
@@ -113,6 +132,10 @@ class GroupsSimulationTest {
         private void crash(List<Instance> chosen) {
             note("crash", chosen);
             platform.crash(chosen);
+            restart(chosen);
+        }
+
+        private void restart(List<Instance> chosen) {
             platform.pass(Duration.ofMillis(random.nextInt(3_000)));
             perhapsRun(chosen.stream().map(platform::restart).toList());
             settle();

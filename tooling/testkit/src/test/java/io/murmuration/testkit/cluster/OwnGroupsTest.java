@@ -8,6 +8,8 @@ import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.KeyRange;
+import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -32,7 +34,7 @@ class OwnGroupsTest {
     private static final String THREE_VOTE = "murmuration.consensus { autopilot.absence = 10 s,"
             + " expect = 3, initial-members = [node-1, node-2, node-3] }";
 
-    private static List<String> voters(Cluster cluster, ReplicatedGroup<?, ?> group) {
+    static List<String> voters(Cluster cluster, ReplicatedGroup<?, ?> group) {
         GroupStatus status = cluster.await(group.admin().status());
         return status.replicas().stream()
                 .filter(each -> !each.role().equals("learner") && each.active())
@@ -135,6 +137,26 @@ class OwnGroupsTest {
 
             assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
             assertThat(voters(cluster, group)).hasSize(3);
+        }
+    }
+
+    @Test
+    void aGroupGoesOnAfterMostOfItsVotersHaveReturnedWithoutRunningIt() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            cluster.faults().crash(cluster.node(2));
+            cluster.faults().restart(cluster.node(2));
+            cluster.await(group.apply("of two"));
+            cluster.faults().crash(cluster.node(3));
+            cluster.faults().restart(cluster.node(3));
+
+            cluster.time().advance(Duration.ofSeconds(70));
+
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("of two");
+            Op.Range parts = Op.Range.of(KeyRange.prefix(Bytes.of("/_groups/memo#")));
+            assertThat(cluster.await(cluster.node(1).coordination().kv().find(parts, ReadMode.LINEARIZABLE))
+                            .count())
+                    .isZero();
         }
     }
 

@@ -324,7 +324,30 @@ class TransientGroupsTest {
 
             platform.stop(List.of(ahead));
 
-            assertThat(read(platform, afterStopOfAll(platform))).isEqualTo("of two");
+            Instance next = afterStopOfAll(platform);
+            assertThat(read(platform, next)).isEqualTo("of two");
+            assertThat(ArbiterTest.status(next).loss()).isEmpty();
+        }
+    }
+
+    @Test
+    void theNextClusterReportsALossIfVotersOfAGroupHaveVanished() {
+        try (Platform platform = platform()) {
+            Instance first = startAndWrite(platform);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            List<Instance> spares = platform.start(2);
+            spares.forEach(each -> each.coordination.run(Memo.REPLICATED));
+            platform.await(
+                    "three vote in the group",
+                    () -> votersOfGroup(platform, first).size() == 3);
+            platform.pass(A_WHILE);
+            platform.crash(spares);
+            platform.pass(A_WHILE.multipliedBy(6));
+
+            Instance next = afterStopOfAll(platform);
+
+            assertThat(ArbiterTest.status(next).loss()).contains("groups memo");
         }
     }
 

@@ -36,10 +36,10 @@ public final class TransientBackups {
     /**
      * The backup from which the next cluster continues.
      *
-     * @param isFinal whether no cluster has acknowledged anything after it
-     * @param missing the groups of applications that may have gone on after their state in it
+     * @param isFinal whether the store has acknowledged nothing after it
+     * @param outdated the groups of applications that may have gone on after their state in it
      */
-    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes, List<String> missing) {
+    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes, List<String> outdated) {
 
         public String name() {
             return saved.file();
@@ -117,12 +117,11 @@ public final class TransientBackups {
                 boolean isFinal = (record == null || clusters().follows(saved.cluster(), record.cluster()))
                         ? there.contains(BackupNames.mark(each.name()))
                         : record.isWhole() && saved.equals(recorded);
-                return Optional.of(new Best(
-                        saved,
-                        isFinal,
-                        summary.head().taken(),
-                        summary.bytes(),
-                        summary.head().missing()));
+                List<String> outdated = summary.groups().stream()
+                        .map(Backup.Group::name)
+                        .filter(summary.head().missing()::contains)
+                        .toList();
+                return Optional.of(new Best(saved, isFinal, summary.head().taken(), summary.bytes(), outdated));
             }
         }
         return Optional.empty();

@@ -20,6 +20,7 @@ import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.transport.Aside;
+import io.murmuration.consensus.wire.GroupId;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts the groups of applications on a {@link ReplicaHost}, and keeps the state of those that do
  * not run: it is in the node's backups, and a transient node {@linkplain Parking gives} the store
- * the logs that would end with it. Only the node's actor uses it.
+ * the logs that would end with it. Any node gives it a log for which the nodes that run the group
+ * wait. Only the node's actor uses it.
  */
 final class ApplicationGroups {
 
@@ -57,7 +59,7 @@ final class ApplicationGroups {
     /** A group whose leader needs longer to answer only gets a log that it has no use for. */
     private static final Duration LEADER = Duration.ofSeconds(1);
 
-    /** The application has this long to run a group whose log a transient node has. */
+    /** The application has this long to run a group whose log the node has. */
     private static final Duration UNUSED = Duration.ofSeconds(30);
 
     private static final int LOOKS_UNTIL_GIVEN = 5;
@@ -80,8 +82,8 @@ final class ApplicationGroups {
     /** The groups whose log another thread uses. */
     private final Set<String> open = new TreeSet<>();
 
-    /** The groups for which the store may still get a command that gives their log. */
-    private final Set<String> unsure = new TreeSet<>();
+    /** By the ids of the logs of an earlier process: whether another node has called for one. */
+    private final Map<Long, Boolean> called = new TreeMap<>();
 
     /** Groups that could not be started yet, each with the reasons that were logged. */
     private final Set<String> loggedReasons = new TreeSet<>();
@@ -160,18 +162,17 @@ final class ApplicationGroups {
         CompletionStage<ParkedGroup> settled = CompletableFuture.completedStage(found);
         if (found.parking().isParked()) {
             settled = take(found);
-        } else if (found.parking().parts() > 0 || (unsure.contains(found.name()) && found.revision() != 0)) {
+        } else if (found.revision() != 0) {
             settled = takeBack(found);
         }
         return settled.thenComposeAsync(now -> launch(replicated, founding, now.parking()), actor);
     }
 
-    /** A command that gives the log, and is still under way, fails after this one. */
+    /** A command that gives the log may be under way, also of an earlier process. It fails now. */
     private CompletionStage<ParkedGroup> takeBack(ParkedGroup found) {
         Kv kv = kv();
-        boolean isUnsure = unsure.contains(found.name());
         return withLog(found.name(), () -> logs.replicaOf(found.name()))
-                .thenCompose(replica -> isUnsure || found.parking().given().contains(replica)
+                .thenCompose(replica -> replica != 0
                         ? found.set(kv, found.parking().without(replica))
                         : CompletableFuture.completedStage(found));
     }
@@ -191,7 +192,6 @@ final class ApplicationGroups {
 
     private CompletionStage<Boolean> launch(Replicated<?, ?> replicated, GroupBootstrap founding, Parking parking) {
         String name = replicated.name();
-        unsure.remove(name);
         long cluster = host.clusterId();
         ReplicaAddress self = host.self(host.replicaId());
         return withLog(name, () -> open(replicated, founding, parking, cluster, self))
@@ -285,7 +285,7 @@ final class ApplicationGroups {
                                 (found, failure) -> leaderless(each, term, Math.max(0, looks), found), actor);
                 return;
             }
-            if (looks >= 0 && host.isTransient()) {
+            if (looks >= 0) {
                 ReplicaSet voters = each.configuration.voters();
                 inStore(each.name).thenAcceptAsync(found -> tidy(found, voters), actor);
             }
@@ -474,9 +474,21 @@ final class ApplicationGroups {
         withLogs().forEach(this::parkIfUnused);
     }
 
+    /** Another node runs a group that this one does not, and may need its log. */
+    void isCalled(long group) {
+        called.replace(group, true);
+    }
+
     private void parkIfUnused(String name) {
+        called.put(GroupId.of(name), false);
         after(UNUSED, () -> {
-            if (mayStart() && !wanted.containsKey(name) && busy.add(name)) {
+            if (!mayStart() || wanted.containsKey(name)) {
+                return;
+            }
+            // A volume keeps a log that nobody wants, which would only take room in the store.
+            if (!host.isTransient() && !called.getOrDefault(GroupId.of(name), false)) {
+                parkIfUnused(name);
+            } else if (busy.add(name)) {
                 needed(name)
                         .thenCompose(state ->
                                 give(state, contentOf(state)).thenApply(isDone -> isDone && state.frozen() != null))
@@ -517,7 +529,6 @@ final class ApplicationGroups {
             return CompletableFuture.completedStage(true);
         }
         Kv kv = kv();
-        unsure.add(name);
         return inStore(name)
                 .thenCompose(found -> !found.parking().lacks(state.log())
                         ? CompletableFuture.completedStage(true)
@@ -542,8 +553,8 @@ final class ApplicationGroups {
         }
         if (loggedReasons.add(name + " given " + refused.reason())) {
             LOG.error(
-                    "the store has not taken the log of this group, which may end with the files of this node; will"
-                            + " retry: group={} reason={}",
+                    "the store has not taken the log of this group, so the group depends on the files of this node;"
+                            + " will retry: group={} reason={}",
                     name,
                     refused.getMessage());
         }

@@ -207,6 +207,14 @@ public final class BackupCollector {
             return best.values();
         }
 
+        /** Returns whether the logs of a node that ends would park a group, with those given. */
+        boolean hasMajority(String group, List<State> ofNode) {
+            Parking parking = parked.getOrDefault(group, Parking.NONE);
+            return ofNode.stream()
+                    .filter(own -> own.group().equals(group) && parking.lacks(own.log()))
+                    .anyMatch(own -> parking.with(own.log(), 1).isParked());
+        }
+
         private static List<KeyValue> find(Store store, KeyRange range) {
             return StoreCodec.decodeRange(store.query(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(range)))))
                     .entries();
@@ -223,7 +231,7 @@ public final class BackupCollector {
                     && !known.parked().getOrDefault(each.group(), Parking.NONE).replaces(each.log())) {
                 groups.add(frozen);
                 missing.remove(each.group());
-                if (!each.isCurrent()) {
+                if (!each.isCurrent() && !(freeze.last() && known.hasMajority(each.group(), states))) {
                     outdated.add(each.group());
                 }
             }

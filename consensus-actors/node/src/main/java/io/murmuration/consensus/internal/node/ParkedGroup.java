@@ -3,10 +3,12 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.Compare;
+import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
@@ -58,7 +60,7 @@ record ParkedGroup(String name, long revision, Parking parking) {
             return set(kv, parking).thenCompose(created -> created.give(kv, log, content));
         }
         int parts = log.isAheadOf(parking.best()) ? (content.length + PART_BYTES - 1) / PART_BYTES : 0;
-        CompletionStage<Long> written = CompletableFuture.completedStage(0L);
+        CompletionStage<Long> written = parts > 1 ? room(kv, content.length) : CompletableFuture.completedStage(0L);
         for (int part = 0; part < parts; part++) {
             int from = part * PART_BYTES;
             Bytes key = partKey(log, part);
@@ -68,6 +70,18 @@ record ParkedGroup(String name, long revision, Parking parking) {
             });
         }
         return written.thenCompose(last -> set(kv, parking.with(log, parts)));
+    }
+
+    /** Each attempt with a log that does not fit would fill the store for all its users. */
+    private static CompletionStage<Long> room(Kv kv, long bytes) {
+        return kv.status().thenApply(store -> {
+            long room = store.quotaBytes() - store.liveBytes();
+            if (room < bytes) {
+                throw CoordinationException.refused(
+                        Reason.QUOTA, "the log has " + bytes + " bytes, and the store has room for " + room);
+            }
+            return room;
+        });
     }
 
     List<Bytes> partKeys() {

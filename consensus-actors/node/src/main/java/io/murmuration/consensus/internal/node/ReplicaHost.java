@@ -213,9 +213,7 @@ final class ReplicaHost {
             return group;
         });
         startBackups(Objects.requireNonNull(hosted(Coordination.STORE)).actor);
-        if (settings.isTransient()) {
-            groups.parkUnusedLater();
-        }
+        groups.parkUnusedLater();
     }
 
     LocalTree tree() {
@@ -777,6 +775,10 @@ final class ReplicaHost {
 
     private void refuse(long connection, List<Packet> packets) {
         for (Packet packet : packets) {
+            if (packet instanceof Packet.ToReplica
+                    || (packet instanceof Packet.Ask ask && ask.request() instanceof Request.AddReplica)) {
+                groups.isCalled(groupOf(packet));
+            }
             if (packet instanceof Packet.Ask ask) {
                 Response none = new Response.NotLeader(ask.request().id(), 0, "");
                 transport.answer(connection, new Packet.Answer(ask.group(), none));

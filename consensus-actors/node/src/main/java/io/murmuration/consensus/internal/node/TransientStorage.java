@@ -286,9 +286,11 @@ final class TransientStorage {
 
     /** Returns where the cluster comes from, if it may lack acknowledged writes; else empty. */
     private String logOrigin(Origin origin, Optional<Best> found, boolean isFirst) {
-        found.filter(each ->
-                        each.name().equals(origin.backup()) && !each.missing().isEmpty())
-                .ifPresent(each -> LOG.warn("the backup may lack writes of groups: groups={}", each.missing()));
+        Optional<Best> used = found.filter(each -> each.name().equals(origin.backup()));
+        List<String> outdated = used.map(Best::outdated).orElse(List.of());
+        if (!outdated.isEmpty()) {
+            LOG.warn("the backup may lack writes of groups: groups={}", outdated);
+        }
         if (origin.backup().isEmpty() && isFirst) {
             LOG.info("cluster founded with an empty store: backups={}", backups == null ? "off" : "none found");
             return "";
@@ -297,14 +299,16 @@ final class TransientStorage {
             return "an empty store, as the former cluster has left no backup";
         } else if (origin.isFinal()) {
             LOG.info("cluster founded from a final backup: file={}", origin.backup());
-            return "";
+            return outdated.isEmpty()
+                    ? ""
+                    : "the backup " + origin.backup() + ", which has all of the store, but may be behind in the groups "
+                            + String.join(", ", outdated);
         }
         Instant now = Instant.ofEpochMilli(origin.startMicros() / 1_000);
         LOG.warn(
                 "cluster founded from a backup that is not final, so later writes are lost: file={} age={}",
                 origin.backup(),
-                found.filter(each -> each.name().equals(origin.backup()))
-                        .map(each -> Duration.between(each.taken(), now).toSeconds() + " s")
+                used.map(each -> Duration.between(each.taken(), now).toSeconds() + " s")
                         .orElse("unknown"));
         return "the backup " + origin.backup();
     }
