@@ -82,6 +82,10 @@ public final class Copies {
     private static final Class<?> UNMODIFIABLE_MAP =
             Collections.unmodifiableMap(new HashMap<>()).getClass();
 
+    /** Wrappers pass the spliterator of their map on. */
+    private static final Class<?> KEYS_BY_IDENTITY =
+            new IdentityHashMap<>().keySet().spliterator().getClass();
+
     /** A number in a tree of JSON may come back as another class with the same digits. */
     private static final Comparator<JsonNode> LEAVES = (first, second) -> first.equals(second)
                     || (first.isNumber() && second.isNumber() && first.asText().equals(second.asText()))
@@ -304,6 +308,11 @@ public final class Copies {
         return trial.keySet().iterator().next().equals(2);
     }
 
+    private static boolean isByIdentity(Object collection) {
+        Object keys = collection instanceof Map<?, ?> map ? map.keySet() : collection;
+        return keys instanceof Set<?> set && set.spliterator().getClass() == KEYS_BY_IDENTITY;
+    }
+
     private static boolean mayHideOrder(Object collection) {
         return WRAPPERS.contains(collection.getClass())
                 && (collection instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) collection)
@@ -322,7 +331,7 @@ public final class Copies {
                 return ofClass(original, copy, "declare it as " + kind.getName() + ", or use a plain collection");
             }
         }
-        if (original instanceof IdentityHashMap) {
+        if (isByIdentity(original)) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
         } else if (mayHideOrder(original) && copy.getClass() != original.getClass()) {
             return ofClass(original, copy, "the wrapper may hide an order, so use a plain collection");

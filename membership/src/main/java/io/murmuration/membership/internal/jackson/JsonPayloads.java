@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * Writes objects of one class as JSON, and reads them. No payload names a class: where a class asks
@@ -140,12 +141,12 @@ public final class JsonPayloads<T> {
 
     /**
      * Does the same, and also refuses an object whose collections or plain values would be read as
-     * other ones.
+     * other ones, by the reader that will get it.
      */
-    byte[] writeExactly(T value) {
+    byte[] writeExactly(T value, Function<byte[], T> reader) {
         return refusing(() -> {
             byte[] payload = MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
-            COPIES.change(value, read(payload)).ifPresent(change -> {
+            COPIES.change(value, reader.apply(payload)).ifPresent(change -> {
                 throw new IllegalArgumentException(change);
             });
             return payload;

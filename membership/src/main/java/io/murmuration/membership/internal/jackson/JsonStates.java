@@ -115,7 +115,7 @@ public final class JsonStates<T> {
      * @throws IllegalArgumentException if it cannot be written, or would come back changed
      */
     public byte[] write(T state) {
-        return payloads.writeExactly(state);
+        return payloads.writeExactly(state, json -> read(json).state());
     }
 
     /**

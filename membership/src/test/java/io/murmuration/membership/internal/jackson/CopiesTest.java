@@ -229,6 +229,7 @@ class CopiesTest {
                 Arguments.of(new Plain(Collections.synchronizedMap(new LinkedHashMap<>(4, 1, true))), "wrapper"),
                 Arguments.of(new Plain(Collections.unmodifiableMap(inAccessOrder())), "access order"),
                 Arguments.of(new Tags(Collections.newSetFromMap(new LinkedHashMap<>(4, 1, true))), "wrapper"),
+                Arguments.of(new Tags(Collections.newSetFromMap(new IdentityHashMap<>())), "identity"),
                 Arguments.of(new Tasks(Collections.asLifoQueue(new ArrayDeque<>())), "wrapper"),
                 Arguments.of(new Seats(BitSet.valueOf(new long[] {5})), "not equal"),
                 Arguments.of(new Filter(Pattern.compile("spam", Pattern.CASE_INSENSITIVE)), "flags"),

@@ -139,6 +139,7 @@ class JsonStatesTest {
     void aClassWhoseUnknownFieldsJacksonHidesIsRefused() {
         assertThatThrownBy(() -> save(Flat.class, "{'city':'Rome','newer':1}", was -> was))
                 .hasMessageContaining("@JsonUnwrapped");
+        assertThatThrownBy(() -> new JsonStates<>(Flat.class).write(new Flat())).hasMessageContaining("@JsonUnwrapped");
     }
 
     @Test
