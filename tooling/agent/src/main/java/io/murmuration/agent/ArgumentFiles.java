@@ -20,7 +20,10 @@ final class ArgumentFiles {
 
     private ArgumentFiles() {}
 
-    /** A word stays if it names no file. {@code @@} at its start stands for one {@code @}. */
+    /**
+     * A word stays if it names no file, or follows {@code --}, as the arguments of a program do.
+     * {@code @@} at its start stands for one {@code @}.
+     */
     static String[] expand(String... words) throws IOException {
         List<String> all = new ArrayList<>();
         for (String word : words) {
@@ -31,7 +34,9 @@ final class ArgumentFiles {
 
     private static void add(String word, List<String> all, Set<String> visited) throws IOException {
         File file = new File(word.startsWith("@") ? word.substring(1) : "");
-        if (word.startsWith("@@")) {
+        if (word.startsWith("@") && all.contains("--")) {
+            all.add(word);
+        } else if (word.startsWith("@@")) {
             all.add(word.substring(1));
         } else if (file.getPath().isEmpty() || !file.canRead()) {
             all.add(word);

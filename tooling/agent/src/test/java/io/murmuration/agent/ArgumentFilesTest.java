@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,5 +21,13 @@ class ArgumentFilesTest {
 
         assertThat(ArgumentFiles.expand("@" + file, "@no-such-file", "@"))
                 .containsExactly("kv", "put", "größe 中", "@a", "@no-such-file", "@");
+    }
+
+    @Test
+    void theArgumentsOfAProgramStayAsTheyAre(@TempDir Path folder) throws IOException {
+        Path body = Files.writeString(folder.resolve("body.json"), "{ \"to\": \"ann\" }");
+        String[] words = {"lock", "a", "--", "curl", "-d", "@" + body, "@@x"};
+
+        assertThat(ArgumentFiles.expand(words)).containsExactly(words);
     }
 }

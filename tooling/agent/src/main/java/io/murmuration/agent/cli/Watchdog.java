@@ -44,25 +44,30 @@ final class Watchdog implements AutoCloseable {
     private static final String APART = "command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
     /**
-     * A process is stopped before its children are listed, so that it starts no further one. Those
-     * with the mark are stopped all at once, since each listing takes time.
+     * A process is stopped before its children are listed, so that it starts no further one. A whole
+     * generation is stopped at once, since each listing takes time.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
             proc=$1 program= line= timer=
             children() {
               if [ -r "$proc/self/status" ]; then
-                grep -ls "^PPid:[[:space:]]*$1\\$" "$proc"/[0-9]*/status | tr -cd '0-9\\n'
+                parents=$(echo "$*" | tr ' ' '|')
+                grep -lsE "^PPid:[[:space:]]*($parents)\\$" "$proc"/[0-9]*/status | tr -cd '0-9\\n'
               else
                 ps -A -o pid= -o ppid= | while read -r pid parent; do
-                  [ "$parent" = "$1" ] && echo "$pid"
+                  case " $* " in *" $parent "*) echo "$pid" ;; esac
                 done
               fi
             }
             end() {
-              kill -s STOP "$1" || return
-              for child in $(children "$1"); do end "$child"; done
-              kill -s KILL "$1"
+              all=
+              while [ $# -gt 0 ]; do
+                kill -s STOP "$@"
+                all="$all $*"
+                set -- $(children "$@")
+              done
+              for pid in $all; do kill -9 "$pid" && quiet=0; done
             }
             marked() {
               if [ -r "$proc/self/environ" ]; then
@@ -74,12 +79,11 @@ final class Watchdog implements AutoCloseable {
               fi
             }
             sweep() {
-              kill -s STOP $program $(marked)
-              [ -n "$program" ] && end "$program"
+              end $program $(marked)
               quiet=0 rounds=0
               while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
                 quiet=$((quiet + 1)) rounds=$((rounds + 1))
-                for pid in $(marked); do kill -9 "$pid" && quiet=0; done
+                end $(marked)
                 sleep 0.1
               done
             }
@@ -115,6 +119,9 @@ final class Watchdog implements AutoCloseable {
 
     /** The program, and the children that it had when it was told to stop. */
     private final Set<ProcessHandle> family = ConcurrentHashMap.newKeySet();
+
+    /** Those of the family that this user may not kill, as under sudo. */
+    private final Set<ProcessHandle> foreign = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isStopping;
     private final CountDownLatch swept = new CountDownLatch(1);
@@ -178,10 +185,21 @@ final class Watchdog implements AutoCloseable {
     void stop(boolean kill) {
         isStopping = true;
         List.copyOf(family).forEach(each -> each.descendants().forEach(family::add));
-        family.forEach(kill ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+        family.forEach(kill ? this::kill : ProcessHandle::destroy);
         if (kill) {
             killRest();
         }
+    }
+
+    private void kill(ProcessHandle process) {
+        if (!process.destroyForcibly() && process.isAlive() && foreign.add(process)) {
+            System.err.println("murmuration: this user may not kill process " + process.pid()
+                    + " of the program, so this command waits until it has ended");
+        }
+    }
+
+    private void awaitForeign() {
+        foreign.forEach(each -> each.onExit().join());
     }
 
     /**
@@ -193,6 +211,7 @@ final class Watchdog implements AutoCloseable {
         if (isStopping || isOfSignal(exitCode) || isOfSignal(endWitness())) {
             awaitFamily(Long.MAX_VALUE);
             killRest();
+            awaitForeign();
         }
         return exitCode;
     }
@@ -214,7 +233,10 @@ final class Watchdog implements AutoCloseable {
         return witness.onExit().join().exitValue();
     }
 
-    /** Stops the program with all that it has started, and kills what takes longer than this. */
+    /**
+     * Stops the program with all that it has started, and kills what takes longer than this. It
+     * waits for what it may not kill.
+     */
     void end(Duration patience) {
         stop(false);
         try {
@@ -223,6 +245,7 @@ final class Watchdog implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         stop(true);
+        awaitForeign();
     }
 
     private void awaitFamily(long nanos) throws InterruptedException {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("process")
 class WatchdogTest {
@@ -35,12 +36,18 @@ class WatchdogTest {
         Assumptions.assumeTrue(Files.exists(Path.of("/proc/self/environ")), "only Linux has /proc");
     }
 
-    private static Process holder(String... program) throws IOException {
+    private static ProcessBuilder java(Class<?> main, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder holder = new ProcessBuilder(
-                java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), Holder.class.getName());
-        holder.command().addAll(List.of(program));
-        return holder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        ProcessBuilder process = new ProcessBuilder(
+                java, "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), main.getName());
+        process.command().addAll(List.of(arguments));
+        return process;
+    }
+
+    private static Process holder(String... program) throws IOException {
+        return java(Holder.class, program)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     private static ProcessHandle printedBy(Process holder) throws IOException {
@@ -77,6 +84,59 @@ class WatchdogTest {
         Process holder = holder(shell, proc, "sh", "-c", script);
 
         assertKilledWith(holder, printedBy(holder));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/proc", "/none"})
+    void soIsItsChildWithoutTheMark(String proc) throws Exception {
+        String script = "( (env -i /bin/sh -c 'echo $$; exec sleep 600'; true) & ); exec sleep 600";
+        Process holder = holder("/bin/sh", proc, "sh", "-c", script);
+
+        assertKilledWith(holder, printedBy(holder));
+    }
+
+    /** Ends its program as a command does that gets a SIGTERM. */
+    static final class Ender {
+        public static void main(String[] arguments) throws IOException {
+            try (Watchdog watchdog = Watchdog.start()) {
+                System.out.println(watchdog.run(new ProcessBuilder(arguments))
+                        .inputReader()
+                        .readLine());
+                watchdog.end(Duration.ofMillis(100));
+            }
+        }
+    }
+
+    @Test
+    void aCommandWaitsForAProgramThatItMayNotKill() throws Exception {
+        List<String> unprivileged = List.of("/usr/bin/setpriv", "--bounding-set", "-kill", "--inh-caps", "-kill");
+        Assumptions.assumeTrue(
+                System.getProperty("user.name").equals("root") && Files.exists(Path.of(unprivileged.get(0))),
+                "only root with setpriv can run a program as another user");
+        ProcessBuilder command = java(
+                Ender.class,
+                unprivileged.get(0),
+                "--reuid",
+                "65534",
+                "env",
+                "-i",
+                "sh",
+                "-c",
+                "echo $$; exec sleep 600");
+        command.command().addAll(0, unprivileged);
+        Process ender = command.start();
+        ProcessHandle program = printedBy(ender);
+        try {
+            assertThat(ender.errorReader()
+                            .lines()
+                            .filter(line -> line.startsWith("murmuration"))
+                            .findFirst())
+                    .hasValueSatisfying(line -> assertThat(line).contains("may not kill process " + program.pid()));
+            assertThat(ender.waitFor(2, TimeUnit.SECONDS)).isFalse();
+        } finally {
+            program.destroyForcibly();
+        }
+        assertThat(ender.waitFor(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @ParameterizedTest
