@@ -181,6 +181,73 @@ class StashedMessagesTest {
     }
 
     @Test
+    void itComesAgainIfOnlyTheCopyOfAnotherMessageWasHandled() {
+        behavior = entity -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> switch (message) {
+                    case "throw" -> fail();
+                    case "loaded" -> Guards.unstashAll(stash, ready(entity));
+                    case "round" -> stash.unstashAll(Behaviors.same());
+                    case "<<plain>>" -> Behaviors.same();
+                    default -> stash(stash, "<" + message + ">");
+                }));
+        send("first");
+        List.of("plain", "round", "round", "throw", "loaded").forEach(this::tell);
+
+        assertThat(handled).containsExactly("<first>");
+    }
+
+    /** Each message goes to the end of the stash, and pushes the first one out. */
+    private Behavior<String> line(String prefix) {
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> {
+                    if (message.equals("throw")) {
+                        return fail();
+                    } else if (message.startsWith("out ")) {
+                        handled.add(message);
+                        return Behaviors.same();
+                    }
+                    stash.stash(prefix.isEmpty() ? message : prefix + message);
+                    return stash.unstash(Behaviors.same(), stash.size() - 1, each -> "out " + each);
+                }));
+    }
+
+    @Test
+    void itIsNotTakenForTheMessageThatPushesItOut() {
+        behavior = entity -> line("");
+        send("first");
+        List.of("a", "throw", "b", "c").forEach(this::tell);
+
+        assertThat(handled).containsExactly("out first", "out b");
+    }
+
+    @Test
+    void itComesAgainIfItsCopyHasPushedAnotherMessageOut() {
+        behavior = entity -> line("+");
+        tell("a");
+        send("first");
+        List.of("throw", "b").forEach(this::tell);
+
+        assertThat(handled).containsExactly("out +a", "out +first");
+    }
+
+    @Test
+    void oneThatMovesOthersToANewStashIsHandled() {
+        behavior = entity -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> message.equals("go")
+                        ? Guards.unstashAll(stash, Behaviors.receiveMessage(first -> loading(entity)))
+                        : stash(stash, message)));
+        tell("a");
+        tell("b");
+        send("go");
+        pass(70);
+
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
     void itComesAgainAfterARestartByASupervisor() {
         behavior = entity -> Behaviors.supervise(loading(entity)).onFailure(SupervisorStrategy.restart());
         send("first", "second");
@@ -413,6 +480,8 @@ class StashedMessagesTest {
                     return Effect().unstashAll();
                 } else if (!isOpen) {
                     return Effect().stash();
+                } else if (command.equals("read")) {
+                    return Effect().none().thenRun(() -> handled.add(command));
                 }
                 // The journal fails at the event -1.
                 return Effect().persist(work.join() ? 1 : -1).thenRun(() -> handled.add(command));
@@ -423,6 +492,24 @@ class StashedMessagesTest {
         public EventHandler<Integer, Integer> eventHandler() {
             return Integer::sum;
         }
+    }
+
+    /** Akka drops what exceeds 4,096 commands, and unstashes those that only read by recursion. */
+    @Test
+    void itComesAgainIfTheStashOfAPersistentEntityIsFull() {
+        behavior = entity -> new Gate();
+        EntityRef<String> gate = ann();
+        for (int i = 1; i <= 4_096; i++) {
+            gate.tell("read");
+            if (i % 512 == 0) {
+                pass(1);
+            }
+        }
+        send("first");
+        tell("open");
+        pass(20);
+
+        assertThat(handled).hasSize(4_097).endsWith("first");
     }
 
     @ParameterizedTest

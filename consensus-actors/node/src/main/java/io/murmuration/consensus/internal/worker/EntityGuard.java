@@ -20,7 +20,10 @@ import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,6 +150,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     static void unstashes(Object element) {
         if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null) {
             guard.stashed.unstashes(element);
+        }
+    }
+
+    /** The persistent actor of this thread drops its command, as its stash is full. */
+    static void overflows(Throwable why) {
+        if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stored != null) {
+            guard.addConfirmation(CompletableFuture.failedStage(why));
         }
     }
 
@@ -287,7 +297,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         if (stashed != null && AkkaStash.isFailedWrite(own)) {
             failStashed(NOT_WRITTEN.why());
         }
-        Behavior<Object> next = Behavior.start(target.apply(context, own), context);
+        Behavior<Object> next = pass(context, own, target);
         if (writes) {
             Behavior<Object> now = Behavior.canonicalize(next, context.asScala().currentBehavior(), context);
             boolean hasFailed = AkkaStash.isFailedWrite(own);
@@ -299,6 +309,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             }
         }
         return next;
+    }
+
+    private Behavior<Object> pass(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
+        if (stashed != null) {
+            stashed.receives(message);
+        }
+        return Behavior.start(target.apply(context, message), context);
     }
 
     /**
@@ -378,13 +395,14 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         }
         Behavior<Object> before = context.asScala().currentBehavior();
         Stashes stashes = new Stashes(context.asScala(), before);
+        Map<Object, Integer> counted = stashes.count();
         Behavior<Object> next = apply(context, message, own.trace(), target);
         // A behavior that stays the same may have made a stash, too.
         stashes.follow(context.asScala(), next == Behaviors.same() ? before : next);
-        Object element = stashes.addedFor(message);
-        if (element != null) {
+        Set<Object> parts = stashes.addedFor(message, counted);
+        if (!parts.isEmpty()) {
             stashed = stashed == null ? new StashedMessages(run, before) : stashed;
-            addConfirmation(stashed.add(own, element, stashes));
+            addConfirmation(stashed.add(own, parts, stashes));
         }
         return next;
     }
@@ -393,7 +411,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             TypedActorContext<Object> context, Object message, String trace, ReceiveTarget<Object> target) {
         Tracing.Scope scope = Tracing.enter(trace);
         try {
-            Behavior<Object> next = Behavior.start(target.apply(context, message), context);
+            Behavior<Object> next = pass(context, message, target);
             if (!run.hasHandled) {
                 run.hasHandled = true;
             }
@@ -423,7 +441,8 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             if (signal instanceof Terminated && !isValid()) {
                 return expired();
             } else if (signal instanceof PostStop) {
-                failStashed("its entity has stopped before it had handled it from its stash");
+                failStashed(
+                        "its entity has stopped while it was in a stash, or within an unstashAll other than that of Guards");
             }
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             return signal instanceof PostStop ? next : resume(context, checkStashed(context, next));

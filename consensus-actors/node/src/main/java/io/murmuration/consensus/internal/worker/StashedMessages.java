@@ -26,14 +26,18 @@ final class StashedMessages {
 
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedStage(true);
 
+    /**
+     * A message may be stashed again as another object. Only an {@link UnstashGuard} tells which
+     * element the behavior handles. Without it, each new element may be such a copy.
+     */
     private static final class Waiting {
         final Stored message;
         final Stashes stashes;
 
-        /** The message, or what the behavior has stashed in its place. */
-        Object element;
+        /** The elements that are the message, or may be. */
+        final Set<Object> parts;
 
-        /** The elements that are certainly not in its place. */
+        /** The objects that are certainly no copies of it. */
         Set<Object> others;
 
         /** Completes with the work that confirms it. */
@@ -44,53 +48,60 @@ final class StashedMessages {
 
         CompletionStage<?> work = NO_WORK;
 
-        /** Whether the behavior has certainly got it from the stash. */
-        boolean isUnstashed;
+        /** Whether a guard has passed a part on since the actor last returned. */
+        boolean wasUnstashed;
 
-        /** Whether the behavior has gone on to another element since then. */
-        boolean isPassed;
+        /** Whether that is the last element that a guard has passed on. */
+        boolean isInHand;
 
-        Waiting(Stored message, Object element, Stashes stashes) {
+        Waiting(Stored message, Set<Object> parts, Stashes stashes) {
             this.message = message;
-            this.element = element;
+            this.parts = parts;
             this.stashes = stashes;
             others = stashes.elements();
         }
 
         void unstashes(Object next) {
-            if (isUnstashed && !isPassed) {
-                findCopy();
-                isPassed = isUnstashed;
+            if (isInHand) {
+                addCopies();
             }
-            if (next == element) {
-                others = stashes.elements();
-                isUnstashed = true;
-                isPassed = false;
+            isInHand = parts.remove(next);
+            if (isInHand) {
+                wasUnstashed = true;
+                others.addAll(stashes.elements());
+                others.remove(next);
             }
         }
 
-        /** Returns whether it is in a stash of this behavior, as itself or as another object. */
-        boolean isStashed(ActorContext<?> actor, Behavior<?> now) {
-            if (!stashes.have(element)) {
-                if (isPassed) {
-                    others.addAll(stashes.elements());
+        private void addCopies() {
+            stashes.elements().stream().filter(each -> !others.contains(each)).forEach(parts::add);
+        }
+
+        boolean hasMoved() {
+            return wasUnstashed || !stashes.elements().containsAll(parts);
+        }
+
+        /** Returns whether it was handled, and is in no stash of this behavior in any form. */
+        boolean hasLeft(ActorContext<?> actor, Behavior<?> now) {
+            if (hasMoved()) {
+                Set<Object> there = stashes.elements();
+                if (!isInHand && there.containsAll(parts)) {
+                    others.addAll(there);
                 }
                 // It may have gone to another stash.
                 stashes.follow(actor, now);
-                findCopy();
+                there = stashes.elements();
+                if (!Behavior.isAlive(now) && !there.containsAll(parts)) {
+                    // Akka empties the stash of a behavior that stops.
+                    return false;
+                }
+                addCopies();
+                parts.retainAll(there);
             }
             others = stashes.elements();
-            isUnstashed &= !others.contains(element);
-            isPassed &= isUnstashed;
-            return others.contains(element);
-        }
-
-        private void findCopy() {
-            Object copy = stashes.have(element) ? element : stashes.lastBeside(others);
-            if (copy != null) {
-                element = copy;
-                isUnstashed = false;
-            }
+            wasUnstashed = false;
+            isInHand = false;
+            return parts.isEmpty();
         }
     }
 
@@ -111,8 +122,8 @@ final class StashedMessages {
     }
 
     /** Returns the work that confirms a message which has just been stashed. */
-    CompletionStage<?> add(Stored message, Object element, Stashes stashes) {
-        Waiting waiting = new Waiting(message, element, stashes);
+    CompletionStage<?> add(Stored message, Set<Object> parts, Stashes stashes) {
+        Waiting waiting = new Waiting(message, parts, stashes);
         all.add(waiting);
         return await(waiting);
     }
@@ -141,8 +152,15 @@ final class StashedMessages {
     private CompletionStage<?> await(Waiting waiting) {
         CompletableFuture<CompletionStage<?>> delivery = waiting.handled.copy();
         waiting.delivery = delivery;
-        run.region.timing().after(PATIENCE, () -> fail(delivery, "its entity has kept it in a stash"));
+        run.region
+                .timing()
+                .after(PATIENCE, () -> fail(delivery, "its entity has kept it, or what may be its copy, in a stash"));
         return delivery.thenCompose(work -> work.thenApply(done -> true));
+    }
+
+    /** The behavior gets a message that comes from no stash. */
+    void receives(Object message) {
+        all.forEach(each -> each.others.add(message));
     }
 
     /** The behavior gets an element of a stash. */
@@ -153,7 +171,7 @@ final class StashedMessages {
     /** The behavior has named work that confirms its message, which may be one from a stash. */
     void confirmAfter(CompletionStage<?> work) {
         for (Waiting each : all) {
-            if (!each.stashes.have(each.element)) {
+            if (each.hasMoved()) {
                 each.work = each.work.thenCombine(work, (first, second) -> true);
             }
         }
@@ -171,19 +189,16 @@ final class StashedMessages {
     }
 
     private boolean hasLeft(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
-        if (waiting.isStashed(actor, now)) {
+        if (!waiting.hasLeft(actor, now)) {
             return false;
-        } else if (Behavior.isAlive(now) || waiting.isUnstashed) {
-            // The name of a reminder may be used again, so it does not identify one.
-            if (waiting.delivery.isCompletedExceptionally()
-                    && !waiting.message.settlement().isOfReminder()) {
-                unconfirmed = waiting;
-            }
-            waiting.handled.complete(waiting.work);
-            return true;
         }
-        // Akka empties the stash of a behavior that stops.
-        return false;
+        // The name of a reminder may be used again, so it does not identify one.
+        if (waiting.delivery.isCompletedExceptionally()
+                && !waiting.message.settlement().isOfReminder()) {
+            unconfirmed = waiting;
+        }
+        waiting.handled.complete(waiting.work);
+        return true;
     }
 
     /** Lets all come again. */

@@ -22,15 +22,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import scala.runtime.BoxedUnit;
 
 /**
- * The stashes that the application fills in one actor, with their sizes at one moment. Akka tells
- * nobody that a stash is created or used. But a behavior refers to its stash, so this follows the
- * references, the nearest first.
+ * The stashes that the application fills in one actor. Akka tells nobody that a stash is created or
+ * used. But a behavior refers to its stash, so this follows the references, the nearest first.
  */
 final class Stashes {
 
@@ -85,24 +83,24 @@ final class Stashes {
         }
     };
 
-    private final IdentityHashMap<StashBuffer<?>, Integer> sizes = new IdentityHashMap<>();
+    private final Set<StashBuffer<?>> all = byIdentity();
 
     /** Finds the stashes of a behavior of this actor. */
     Stashes(ActorContext<?> actor, Behavior<?> behavior) {
-        add(actor, behavior);
+        follow(actor, behavior);
     }
 
-    /** Adds those of a later behavior. They count as empty before. */
-    void follow(ActorContext<?> actor, Behavior<?> next) {
-        new Stashes(actor, next).sizes.keySet().forEach(stash -> sizes.putIfAbsent(stash, 0));
+    static <T> Set<T> byIdentity() {
+        return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
-    private void add(ActorContext<?> actor, Behavior<?> behavior) {
+    /** Adds those of a later behavior. */
+    void follow(ActorContext<?> actor, Behavior<?> behavior) {
         StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
         if (ofEffects != null) {
-            sizes.put(ofEffects, ofEffects.size());
+            all.add(ofEffects);
         }
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Object> seen = byIdentity();
         ArrayDeque<Object> open = new ArrayDeque<>(List.of(behavior));
         // Most elements of collections are data, which would use the bound up.
         ArrayDeque<Object> later = new ArrayDeque<>();
@@ -110,7 +108,7 @@ final class Stashes {
             Object each = open.isEmpty() ? later.remove() : open.remove();
             if (each instanceof StashBufferImpl<?> stash) {
                 if (read(OWNER, stash) == actor) {
-                    sizes.put(stash, stash.size());
+                    all.add(stash);
                 }
             } else if (seen.add(each)) {
                 referredBy(each, open);
@@ -180,43 +178,35 @@ final class Stashes {
         }
     }
 
-    /** Returns what was stashed for a message: itself or its wrapper; null if nothing was. */
-    @Nullable
-    Object addedFor(Object message) {
-        for (Map.Entry<StashBuffer<?>, Integer> before : sizes.entrySet()) {
-            AtomicReference<@Nullable Object> last = new AtomicReference<>();
-            each(before.getKey(), last::set);
-            if (last.get() == message || before.getKey().size() > before.getValue()) {
-                return last.get();
-            }
+    /** Returns how often each object is in the stashes, by its identity. */
+    Map<Object, Integer> count() {
+        IdentityHashMap<Object, Integer> counts = new IdentityHashMap<>();
+        for (StashBuffer<?> stash : all) {
+            stash.foreach(element -> {
+                counts.merge(AkkaStash.commandOf(element), 1, Integer::sum);
+                return BoxedUnit.UNIT;
+            });
         }
-        return null;
+        return counts;
     }
 
-    /** Returns the elements of all stashes, by their identity. */
     Set<Object> elements() {
-        Set<Object> all = Collections.newSetFromMap(new IdentityHashMap<>());
-        sizes.keySet().forEach(stash -> each(stash, all::add));
-        return all;
+        Set<Object> elements = byIdentity();
+        elements.addAll(count().keySet());
+        return elements;
     }
 
-    /** Returns the last element that is not one of these; null if there is none. */
-    @Nullable
-    Object lastBeside(Set<Object> known) {
-        AtomicReference<@Nullable Object> last = new AtomicReference<>();
-        sizes.keySet().forEach(stash -> each(stash, next -> last.set(known.contains(next) ? last.get() : next)));
-        return last.get();
-    }
-
-    /** Returns whether one of the stashes has this very object. */
-    boolean have(Object element) {
-        return sizes.keySet().stream().anyMatch(stash -> stash.exists(each -> AkkaStash.commandOf(each) == element));
-    }
-
-    private static void each(StashBuffer<?> stash, Consumer<Object> action) {
-        stash.foreach(element -> {
-            action.accept(AkkaStash.commandOf(element));
-            return BoxedUnit.UNIT;
-        });
+    /** Returns a message that is stashed now, or else the new elements, which may be its copies. */
+    Set<Object> addedFor(Object message, Map<Object, Integer> before) {
+        Map<Object, Integer> now = count();
+        Set<Object> added = byIdentity();
+        if (now.containsKey(message)) {
+            added.add(message);
+        } else {
+            now.keySet().stream()
+                    .filter(each -> now.getOrDefault(each, 0) > before.getOrDefault(each, 0))
+                    .forEach(added::add);
+        }
+        return added;
     }
 }

@@ -7,7 +7,9 @@ import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,18 +50,63 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     /** Returns a stash that does the same for a persistent actor, which unstashes one by one. */
     static Object ofPersistent(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
         Class<?> type = akka.actor.typed.scaladsl.StashBuffer.class;
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-            if (method.getName().equals("unstash") && !leadership.isValid()) {
-                return drop(actor, stash, stash.size());
-            } else if (method.getName().equals("unstash") && stash.nonEmpty()) {
-                EntityGuard.unstashes(stash.head());
-            }
+        return Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, new OfPersistent(stash, leadership, actor));
+    }
+
+    /**
+     * Akka unstashes the next command as the last step of one that writes nothing. A few hundred of
+     * those would overflow the stack, which ends the process, so this makes a loop of them.
+     */
+    private static final class OfPersistent implements InvocationHandler {
+
+        private final StashBuffer<?> stash;
+        private final Leadership leadership;
+        private final ActorRef<?> actor;
+        private boolean isUnstashing;
+        private boolean goesOn;
+
+        OfPersistent(StashBuffer<?> stash, Leadership leadership, ActorRef<?> actor) {
+            this.stash = stash;
+            this.leadership = leadership;
+            this.actor = actor;
+        }
+
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
             try {
-                return method.invoke(stash, arguments);
+                return method.getName().equals("unstash")
+                        ? unstash(method, arguments)
+                        : method.invoke(stash, arguments);
             } catch (InvocationTargetException e) {
-                throw e.getCause();
+                if (method.getName().equals("stash")) {
+                    EntityGuard.overflows(e.getTargetException());
+                }
+                throw e.getTargetException();
             }
-        });
+        }
+
+        /** The first argument is the behavior that gets the command. */
+        private Object unstash(Method method, Object[] arguments) throws ReflectiveOperationException {
+            goesOn = true;
+            if (isUnstashing) {
+                return arguments[0];
+            }
+            isUnstashing = true;
+            try {
+                while (goesOn && stash.nonEmpty() && Behavior.isAlive((Behavior<?>) arguments[0])) {
+                    if (!leadership.isValid()) {
+                        return drop(actor, stash, stash.size());
+                    }
+                    goesOn = false;
+                    EntityGuard.unstashes(stash.head());
+                    arguments[0] = method.invoke(stash, arguments);
+                }
+                return arguments[0];
+            } finally {
+                isUnstashing = false;
+            }
+        }
     }
 
     private static Behavior<Object> drop(ActorRef<?> actor, StashBuffer<?> stash, int count) {
