@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replay takes no virtual time, so this test needs a real node. */
+/** A replay takes no virtual time, and no file in memory vanishes, so these need a real node. */
 @Tag("real-time")
 @Tag("slow")
 class ReplayingGroupTest {
@@ -109,9 +109,33 @@ class ReplayingGroupTest {
             get(hasBegun);
         }
 
+        assertThat(countOfNextCluster()).isEqualTo(COMMANDS);
+    }
+
+    private long countOfNextCluster() throws InterruptedException {
         try (Murmuration next = start("next")) {
-            assertThat(get(next.coordination().run(CountingMachine.REPLICATED).ask("0", ReadMode.LINEARIZABLE)))
-                    .isEqualTo(COMMANDS);
+            return get(next.coordination().run(CountingMachine.REPLICATED).ask("0", ReadMode.LINEARIZABLE));
         }
+    }
+
+    @Test
+    void itHasTheStateInTheHeapOfAGroupWhoseFolderIsGone() throws Exception {
+        try (Murmuration node = start("first")) {
+            get(node.coordination().run(CountingMachine.REPLICATED).apply("7"));
+            CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+            node.coordination()
+                    .listen(
+                            event -> {
+                                if (event instanceof CoordinationEvent.Stopped) {
+                                    stopped.complete(true);
+                                }
+                            },
+                            Runnable::run);
+
+            Files.move(folder.resolve("now/first/groups/counter"), folder.resolve("gone"));
+            get(stopped);
+        }
+
+        assertThat(countOfNextCluster()).isEqualTo(7);
     }
 }

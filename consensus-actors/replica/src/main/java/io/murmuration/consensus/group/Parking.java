@@ -69,11 +69,12 @@ public record Parking(long cluster, long term, long founder, ReplicaSet given, L
 
     /**
      * Returns whether the group goes on without this log. Each node that tries to take the group
-     * creates a log first, and only that of the founder counts.
+     * creates a log first, and only that of the founder counts. After a restore or a recovery, an
+     * older log is all that is left.
      */
     public boolean replaces(Log log) {
-        boolean isOfLoser = log.term() == term && founder != 0 && log.replica() != founder;
-        return log.index() > 0 && (isParked() || log.term() < term || isOfLoser);
+        boolean isOfLoser = log.term() == term && log.replica() != founder;
+        return log.index() > 0 && (isParked() || (founder != 0 && (log.term() < term || isOfLoser)));
     }
 
     /** Returns whether it helps to give this log. */

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   DIR/node/identity    cluster id and replica id
  *   DIR/node/generation  what the record in the arbiter says about that cluster
  *   DIR/node/name        the configured name of the node
+ *   DIR/node/had-NAME.ID exists once that replica has had a log of that group
  *   DIR/groups/NAME/     the log of a group
  *   DIR/aside-N/         files that were set aside, unchanged
  * </pre>
@@ -49,6 +50,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String IDENTITY = "identity";
     private static final String NAME = "name";
     private static final String GENERATION = "generation";
+    private static final String HAD = "had-";
     /** In the folder {@code node} of a successor: all its files are written. */
     private static final String COMPLETE = "complete";
 
@@ -383,6 +385,12 @@ public final class NodeDirectory implements AutoCloseable {
             if (place.has(NODE)) {
                 // The acceptance goes first: with it, a founder would begin again under its old id.
                 delete(place.folder(NODE), List.of(ACCEPTANCE, IDENTITY, NAME, GENERATION));
+                Disk folder = place.folder(NODE);
+                delete(
+                        folder,
+                        folder.list().stream()
+                                .filter(name -> name.startsWith(HAD))
+                                .toList());
             }
             note = null;
             for (String group : groups()) {
@@ -450,6 +458,28 @@ public final class NodeDirectory implements AutoCloseable {
         for (String each : whole.subList(0, Math.max(0, whole.size() - 2))) {
             place.delete(each);
         }
+    }
+
+    /** Notes that a replica has a log of a group, apart from the folder that has the log. */
+    @InternalApi
+    public void noteLog(String group, long replica) {
+        if (!hasHadLog(group, replica)) {
+            write(had(group, replica), new byte[0]);
+        }
+    }
+
+    /** Returns whether that was noted. Without its log, such a replica must not vote again. */
+    @InternalApi
+    public boolean hasHadLog(String group, long replica) {
+        try {
+            return place.has(NODE) && place.folder(NODE).list().contains(had(group, replica));
+        } catch (IOException e) {
+            throw new LogException(place() + ": listing the files failed: " + FileErrors.text(e), e);
+        }
+    }
+
+    private static String had(String group, long replica) {
+        return HAD + group + "." + Long.toHexString(replica);
     }
 
     /** Returns whether a log of this group was set aside while the node kept its identity. */

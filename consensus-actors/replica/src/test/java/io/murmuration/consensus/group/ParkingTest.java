@@ -78,6 +78,7 @@ class ParkingTest {
         assertThat(taken.replaces(log(9, term + 1, 100))).as("a follower").isFalse();
         assertThat(taken.replaces(log(1, 4, 9))).as("the former voter").isTrue();
         assertThat(taken.in(6).replaces(log(9, term, 99))).as("after a restore").isFalse();
+        assertThat(taken.in(6).replaces(log(1, 4, 9))).as("an older one then").isFalse();
     }
 
     @Test

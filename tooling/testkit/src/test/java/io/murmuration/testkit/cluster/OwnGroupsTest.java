@@ -15,6 +15,7 @@ import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.consensus.log.NodeDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -157,6 +158,52 @@ class OwnGroupsTest {
             assertThat(cluster.await(cluster.node(1).coordination().kv().find(parts, ReadMode.LINEARIZABLE))
                             .count())
                     .isZero();
+        }
+    }
+
+    @Test
+    void aVoterWhoseLogIsGoneGivesNoMajorityToOneThatLags() throws IOException {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            cluster.await(cluster.node(1).coordination().run(Memo.REPLICATED).apply("first"));
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            cluster.faults().crash(cluster.node(2));
+            cluster.await(group.apply("of two"));
+            cluster.faults().crash(cluster.node(1));
+            cluster.faults().crash(cluster.node(3));
+            MemoryDirectory image = cluster.imageOf(cluster.node(3));
+            try (NodeDirectory directory = image.open()) {
+                for (String file : directory.logDisk("memo").list()) {
+                    directory.logDisk("memo").delete(file);
+                }
+            }
+            cluster.replaceDisk(cluster.node(3), image);
+
+            cluster.faults().restart(cluster.node(2), cluster.node(3));
+            cluster.node(2).coordination().run(Memo.REPLICATED);
+            group = cluster.node(3).coordination().run(Memo.REPLICATED);
+            cluster.time().advance(Duration.ofSeconds(20));
+            cluster.faults().restart(cluster.node(1));
+            cluster.node(1).coordination().run(Memo.REPLICATED);
+            cluster.time().advance(Duration.ofSeconds(10));
+
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("of two");
+        }
+    }
+
+    @Test
+    void aNodeThatIsDecommissionedLeavesTheOnlyLogOfAGroupThatItDoesNotRun() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Node leaving = cluster.node(3);
+            cluster.await(leaving.coordination().run(Memo.REPLICATED).apply("kept"));
+            cluster.faults().crash(leaving);
+            cluster.faults().restart(leaving);
+
+            cluster.await(leaving.coordination().decommission(Duration.ofSeconds(10)));
+            cluster.faults().crash(leaving);
+
+            assertThat(cluster.await(
+                            cluster.node(1).coordination().run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
         }
     }
 

@@ -352,6 +352,28 @@ class TransientGroupsTest {
     }
 
     @Test
+    void aParkedGroupReturnsFromTheBackupBeforeIfTheInstanceThatTookItIsLost() {
+        try (Platform platform = platform()) {
+            Instance idle = replace(platform, startAndWrite(platform));
+            platform.start(2);
+            platform.pass(A_WHILE.multipliedBy(2));
+            Instance taker = platform.running.get(2);
+            taker.coordination.run(Memo.REPLICATED);
+            platform.await(
+                    "it has taken the group",
+                    () -> votersOfGroup(platform, taker).size() == 1);
+            platform.crash(List.of(taker));
+            platform.await(idle.coordination.kv().put("later", "yes"));
+            platform.pass(A_WHILE.multipliedBy(6));
+
+            Instance next = afterStopOfAll(platform);
+
+            assertThat(read(platform, next)).isEqualTo("kept");
+            assertThat(ArbiterTest.status(next).loss()).contains("groups memo");
+        }
+    }
+
+    @Test
     void theSurvivorOfAPairTakesItsLogBack() {
         try (Platform platform = platform()) {
             Instance first = startAndWrite(platform);

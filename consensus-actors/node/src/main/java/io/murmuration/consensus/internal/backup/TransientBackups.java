@@ -37,9 +37,11 @@ public final class TransientBackups {
      * The backup from which the next cluster continues.
      *
      * @param isFinal whether the store has acknowledged nothing after it
-     * @param outdated the groups of applications that may have gone on after their state in it
+     * @param missing the groups of applications that may have gone on after it
+     * @param outdated those of them that have a state in it, and would answer from that
      */
-    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes, List<String> outdated) {
+    public record Best(
+            Saved saved, boolean isFinal, Instant taken, long bytes, List<String> missing, List<String> outdated) {
 
         public String name() {
             return saved.file();
@@ -121,7 +123,13 @@ public final class TransientBackups {
                         .map(Backup.Group::name)
                         .filter(summary.head().missing()::contains)
                         .toList();
-                return Optional.of(new Best(saved, isFinal, summary.head().taken(), summary.bytes(), outdated));
+                return Optional.of(new Best(
+                        saved,
+                        isFinal,
+                        summary.head().taken(),
+                        summary.bytes(),
+                        summary.head().missing(),
+                        outdated));
             }
         }
         return Optional.empty();

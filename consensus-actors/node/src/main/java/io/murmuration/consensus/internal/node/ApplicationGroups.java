@@ -36,6 +36,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -384,6 +385,7 @@ final class ApplicationGroups {
     private Set<String> withLogs() {
         Set<String> names = new TreeSet<>(logs.directory().groups());
         names.remove(Coordination.STORE);
+        host.groupsOfApplications().forEach(each -> names.add(each.name)); // Their files may be gone.
         return names;
     }
 
@@ -394,6 +396,14 @@ final class ApplicationGroups {
             return open.contains(name)
                     ? when(() -> !open.contains(name)).thenCompose(closed -> state(name, last))
                     : read(name);
+        }
+        if (last && each.hasFailed) {
+            return state(name, false)
+                    .thenComposeAsync(
+                            inHeap -> stop(each)
+                                    .thenCompose(stopped -> read(name))
+                                    .thenApply(inHeap::orAtLeast),
+                            actor);
         }
         if (last && !(each.isOnlyVoter() && each.isReadyLeader())) {
             // Its state machine may lag behind its log, as after a restart.
@@ -479,6 +489,29 @@ final class ApplicationGroups {
         called.replace(group, true);
     }
 
+    /** Gives those logs now. Completes in the actor, with the groups that the store has refused. */
+    CompletionStage<List<String>> parkIdle() {
+        CompletionStage<List<String>> kept = CompletableFuture.completedStage(List.of());
+        for (String name : withLogs()) {
+            if (host.hosted(name) == null) {
+                kept = kept.thenCompose(before -> when(() -> busy.add(name))
+                        .thenCompose(mine -> host.hosted(name) == null
+                                ? needed(name).thenCompose(state -> give(state, contentOf(state)))
+                                : CompletableFuture.completedStage(true))
+                        .handleAsync(
+                                (isDone, failure) -> {
+                                    busy.remove(name);
+                                    return failure == null && isDone
+                                            ? before
+                                            : Stream.concat(before.stream(), Stream.of(name))
+                                                    .toList();
+                                },
+                                actor));
+            }
+        }
+        return kept;
+    }
+
     private void parkIfUnused(String name) {
         called.put(GroupId.of(name), false);
         after(UNUSED, () -> {
@@ -486,9 +519,10 @@ final class ApplicationGroups {
                 return;
             }
             // A volume keeps a log that nobody wants, which would only take room in the store.
-            if (!host.isTransient() && !called.getOrDefault(GroupId.of(name), false)) {
+            boolean isNeeded = host.isTransient() || called.getOrDefault(GroupId.of(name), false);
+            if (!isNeeded || !busy.add(name)) {
                 parkIfUnused(name);
-            } else if (busy.add(name)) {
+            } else {
                 needed(name)
                         .thenCompose(state ->
                                 give(state, contentOf(state)).thenApply(isDone -> isDone && state.frozen() != null))

@@ -164,7 +164,7 @@ public final class BackupCollector {
     /**
      * The store, with what it says about the groups of applications.
      *
-     * @param given the best logs of groups that are not parked, which a restore would forget
+     * @param given the best logs, which a restore would forget, and a later backup may inherit
      */
     private record Known(
             FrozenGroup store, List<String> founded, Map<String, Parking> parked, Map<String, State> given) {
@@ -182,7 +182,7 @@ public final class BackupCollector {
             }
             Map<String, State> given = new TreeMap<>();
             parked.forEach((group, parking) -> {
-                if (parking.parts() > 0 && !parking.isParked()) {
+                if (parking.parts() > 0) {
                     given.put(group, bestLog(new ParkedGroup(group, 0, parking), store));
                 }
             });
@@ -196,14 +196,17 @@ public final class BackupCollector {
             Parking.Log best = group.parking().best();
             long snapshotIndex = best.index() - GroupImage.countEntries(GroupImage.chunks(parts));
             FrozenGroup frozen = new FrozenGroup(group.name(), snapshotIndex, best.term(), 0, GroupImage.chunks(parts));
-            return new State(group.name(), frozen, best, false);
+            return new State(group.name(), frozen, best, group.parking().isParked());
         }
 
         /** Returns the most advanced state of each group. */
         Collection<State> bestOf(List<State> ofNode) {
             Map<String, State> best = new TreeMap<>(given);
-            ofNode.forEach(each ->
-                    best.merge(each.group(), each, (kept, own) -> kept.log().isAheadOf(own.log()) ? kept : own));
+            for (State each : ofNode) {
+                if (!parked.getOrDefault(each.group(), Parking.NONE).replaces(each.log())) {
+                    best.merge(each.group(), each, (kept, own) -> kept.log().isAheadOf(own.log()) ? kept : own);
+                }
+            }
             return best.values();
         }
 
@@ -227,8 +230,7 @@ public final class BackupCollector {
         Set<String> outdated = new TreeSet<>();
         for (State each : known.bestOf(states)) {
             FrozenGroup frozen = each.frozen();
-            if (frozen != null
-                    && !known.parked().getOrDefault(each.group(), Parking.NONE).replaces(each.log())) {
+            if (frozen != null) {
                 groups.add(frozen);
                 missing.remove(each.group());
                 if (!each.isCurrent() && !(freeze.last() && known.hasMajority(each.group(), states))) {
@@ -236,8 +238,6 @@ public final class BackupCollector {
                 }
             }
         }
-        missing.removeIf(
-                group -> known.parked().getOrDefault(group, Parking.NONE).isParked());
         if (freeze.last() && !missing.isEmpty()) {
             LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
         }

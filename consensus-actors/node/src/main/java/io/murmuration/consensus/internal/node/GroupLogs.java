@@ -42,6 +42,20 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         static State none(String group) {
             return new State(group, null, Parking.Log.NONE, true);
         }
+
+        /**
+         * Returns this state of a heap if the files have lost some of it. It lacks what the replica
+         * has acknowledged but not applied, so it stands for no voter beside others.
+         */
+        State orAtLeast(State ofFiles) {
+            if (log.index() <= ofFiles.log().index()) {
+                return ofFiles;
+            }
+            boolean isAlone = log.voters().equals(List.of(ReplicaSet.of(log.replica())));
+            return isAlone
+                    ? this
+                    : new State(group, frozen, new Parking.Log(0, log.term(), log.index(), log.voters()), false);
+        }
     }
 
     /** Creates the log of a founder. It begins with a snapshot that all founders share. */
@@ -79,14 +93,30 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
      * @throws DamagedLogException if the log is damaged or missing
      */
     SegmentedLog host(String group, long cluster, ReplicaAddress self, GroupBootstrap founding) {
+        SegmentedLog log = openOrCreate(group, cluster, self, founding);
+        try {
+            directory.noteLog(group, self.replica());
+            return log;
+        } catch (RuntimeException e) {
+            log.close();
+            throw e;
+        }
+    }
+
+    private SegmentedLog openOrCreate(String group, long cluster, ReplicaAddress self, GroupBootstrap founding) {
         if (exists(group)) {
             long replica = SegmentedLog.identity(directory.logDisk(group)).replicaId();
             return open(group, new ReplicaIdentity(cluster, replica));
         }
         ReplicaIdentity identity = new ReplicaIdentity(cluster, self.replica());
         if (founding.founder() != self.replica()) {
-            // After a crash, a log that was set aside may have no replacement yet.
-            return directory.hasSetAside(group) ? makeAnother(group, cluster) : make(group, identity);
+            if (directory.hasSetAside(group)) {
+                // After a crash, a log that was set aside may have no replacement yet.
+                return makeAnother(group, cluster);
+            } else if (directory.hasHadLog(group, self.replica())) {
+                throw DamagedLogException.gone(group, directory.place());
+            }
+            return make(group, identity);
         }
         if (founding.begun()) {
             throw DamagedLogException.gone(group, directory.place());
@@ -181,9 +211,15 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    /** Returns the replica whose log of a group this node has; 0 if it has none. */
+    /** Returns the replica whose log of a group this node has; 0 if it has none that works. */
     long replicaOf(String group) {
-        return exists(group) ? SegmentedLog.identity(directory.logDisk(group)).replicaId() : 0;
+        try {
+            return exists(group)
+                    ? SegmentedLog.identity(directory.logDisk(group)).replicaId()
+                    : 0;
+        } catch (DamagedLogException setAsideAtItsOpening) {
+            return 0;
+        }
     }
 
     /** Replaces the log of a group by that of its only voter. Returns the id of that replica. */
@@ -193,7 +229,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             directory.setGroupAside(group);
         }
         NewCluster logs = new NewCluster(cluster, directory::logDisk, settings);
-        ReplicaAddress self = directory.hasSetAside(group)
+        ReplicaAddress self = directory.hasSetAside(group) || directory.hasHadLog(group, node.replica())
                 ? new ReplicaAddress(logs.drawId(), node.node(), node.endpoint(), node.level())
                 : node;
         SnapshotMeta start = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);

@@ -37,6 +37,9 @@ final class HostedReplica {
     /** Why its log cannot be used; empty if it can. */
     String outdated = "";
 
+    /** Whether it has stopped after an error. Its heap may then have more than its files. */
+    boolean hasFailed;
+
     /** Whether its log waits for space. */
     boolean diskFull;
     /** It was removed from the group, and has not been reported as a member again. */

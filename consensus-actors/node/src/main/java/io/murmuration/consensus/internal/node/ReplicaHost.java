@@ -11,6 +11,8 @@ import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.StoreStatus;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.bootstrap.Acceptance;
@@ -362,11 +364,7 @@ final class ReplicaHost {
                     node().tell(new ReplicaHostCommand.DecommissionFailed());
                 }
             });
-            Decommission.begin(
-                    request,
-                    replicas.keySet().stream()
-                            .map(group -> decommission(group, request))
-                            .toList());
+            groups.parkIdle().thenAccept(kept -> decommission(request, kept));
         } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
             BackupCollector.begin(freeze, new BackupCollector.Place(clusterId, node), this, state::get);
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
@@ -382,6 +380,10 @@ final class ReplicaHost {
 
     private void onReplicaStopped(String group, String why) {
         boolean isStore = group.equals(Coordination.STORE);
+        HostedReplica each = hosted(group);
+        if (each != null) {
+            each.hasFailed = true;
+        }
         if (!isStore || !isOutgrown()) {
             failed |= isStore;
             publish.accept(new CoordinationEvent.Stopped("group '" + group + "': " + why));
@@ -425,6 +427,21 @@ final class ReplicaHost {
         CompletionStage<Void> all = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
         all.thenRun(() -> figures.complete(new ReplicaHostCommand.Figures(
                 answers.stream().map(CompletableFuture::join).toList(), connectionsLost, saved, clients)));
+    }
+
+    /** @param kept the groups that do not run here, and whose logs the store has not taken */
+    private void decommission(Decommission.Request request, List<String> kept) {
+        if (kept.isEmpty() || request.lastMayGo()) {
+            Decommission.begin(
+                    request,
+                    replicas.keySet().stream()
+                            .map(group -> decommission(group, request))
+                            .toList());
+        } else {
+            String why = "the groups " + kept + " may need the logs of node " + node + ", which does not run them, and"
+                    + " the store has not taken those: make room in the store, or run the groups on that node";
+            request.done().completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, why));
+        }
     }
 
     private Decommission decommission(long group, Decommission.Request request) {

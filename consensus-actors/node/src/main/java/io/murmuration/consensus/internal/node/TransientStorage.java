@@ -288,9 +288,9 @@ final class TransientStorage {
     private String logOrigin(Origin origin, Optional<Best> found, boolean isFirst) {
         Optional<Best> used = found.filter(each -> each.name().equals(origin.backup()));
         List<String> outdated = used.map(Best::outdated).orElse(List.of());
-        if (!outdated.isEmpty()) {
-            LOG.warn("the backup may lack writes of groups: groups={}", outdated);
-        }
+        used.map(Best::missing)
+                .filter(groups -> !groups.isEmpty())
+                .ifPresent(groups -> LOG.warn("the backup may lack writes of groups: groups={}", groups));
         if (origin.backup().isEmpty() && isFirst) {
             LOG.info("cluster founded with an empty store: backups={}", backups == null ? "off" : "none found");
             return "";

@@ -8,7 +8,11 @@ import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.SegmentedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The id of a node's replica in an application's group. It is the node's own, until a log under
@@ -47,6 +51,22 @@ class GroupLogsTest {
 
         assertThat(another).isNotEqualTo(SELF.replica());
         assertThat(host(OF_OTHERS)).isEqualTo(another);
+    }
+
+    @Test
+    void aLogWithADamagedIdentityIsLeftToItsOpening(@TempDir Path folder) throws IOException {
+        try (NodeDirectory onDisk = NodeDirectory.open(folder)) {
+            GroupLogs files = new GroupLogs(onDisk, logs.settings());
+            files.host("counter", CLUSTER, SELF, OF_OTHERS).close();
+            Path identity = folder.resolve("groups/counter/identity");
+            byte[] bytes = Files.readAllBytes(identity);
+            bytes[bytes.length - 1] ^= 1;
+            Files.write(identity, bytes);
+
+            assertThat(files.replicaOf("counter")).isZero();
+            assertThatThrownBy(() -> files.host("counter", CLUSTER, SELF, OF_OTHERS))
+                    .isInstanceOf(DamagedLogException.class);
+        }
     }
 
     @Test
