@@ -37,7 +37,7 @@ public final class AgentMain {
 
     private static int execute(CommandLine line, String[] args) {
         try {
-            return line.setExpandAtFiles(false).execute(ArgumentFiles.expand(args));
+            return line.setExpandAtFiles(false).execute(ArgumentFiles.expand(line, args));
         } catch (IOException e) {
             line.getErr().println("murmuration: " + e.getMessage());
             return CommandLine.ExitCode.USAGE;

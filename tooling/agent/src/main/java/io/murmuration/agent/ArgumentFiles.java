@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import picocli.CommandLine;
 
 /**
  * Replaces {@code @FILE} by the arguments in that file. Picocli can do that too, but knows no
@@ -21,22 +22,35 @@ final class ArgumentFiles {
     private ArgumentFiles() {}
 
     /**
-     * A word stays if it names no file, or follows {@code --}, as the arguments of a program do.
-     * {@code @@} at its start stands for one {@code @}.
+     * A word stays if it names no file, or belongs to a program that the command runs. {@code @@}
+     * at its start stands for one {@code @}.
      */
-    static String[] expand(String... words) throws IOException {
+    static String[] expand(CommandLine line, String... words) throws IOException {
         List<String> all = new ArrayList<>();
-        for (String word : words) {
-            add(word, all, new HashSet<>());
+        int next = 0;
+        while (next < words.length && !beginsProgram(line, all)) {
+            add(words[next++], all, new HashSet<>());
         }
+        all.addAll(List.of(words).subList(next, words.length));
         return all.toArray(String[]::new);
+    }
+
+    private static boolean beginsProgram(CommandLine top, List<String> before) {
+        if (before.isEmpty() || !before.get(before.size() - 1).equals("--")) {
+            return false;
+        }
+        CommandLine command = top;
+        for (String word : before) {
+            command = command.getSubcommands().getOrDefault(word, command);
+        }
+        return command.getCommandSpec().positionalParameters().stream()
+                .anyMatch(each -> each.paramLabel().endsWith("COMMAND")
+                        || each.paramLabel().endsWith("PROGRAM"));
     }
 
     private static void add(String word, List<String> all, Set<String> visited) throws IOException {
         File file = new File(word.startsWith("@") ? word.substring(1) : "");
-        if (word.startsWith("@") && all.contains("--")) {
-            all.add(word);
-        } else if (word.startsWith("@@")) {
+        if (word.startsWith("@@")) {
             all.add(word.substring(1));
         } else if (file.getPath().isEmpty() || !file.canRead()) {
             all.add(word);

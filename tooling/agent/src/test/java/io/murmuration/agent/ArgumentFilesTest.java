@@ -2,6 +2,7 @@ package io.murmuration.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.agent.cli.Murmuration;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -10,8 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class ArgumentFilesTest {
+
+    private static final CommandLine LINE = Murmuration.commandLine();
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
@@ -19,7 +23,7 @@ class ArgumentFilesTest {
         Path file = folder.resolve("arguments");
         Files.writeString(file, "\ufeffkv put # a comment\r\n'größe 中' @@a\r\n", Charset.forName(encoding));
 
-        assertThat(ArgumentFiles.expand("@" + file, "@no-such-file", "@"))
+        assertThat(ArgumentFiles.expand(LINE, "@" + file, "@no-such-file", "@"))
                 .containsExactly("kv", "put", "größe 中", "@a", "@no-such-file", "@");
     }
 
@@ -28,6 +32,7 @@ class ArgumentFilesTest {
         Path body = Files.writeString(folder.resolve("body.json"), "{ \"to\": \"ann\" }");
         String[] words = {"lock", "a", "--", "curl", "-d", "@" + body, "@@x"};
 
-        assertThat(ArgumentFiles.expand(words)).containsExactly(words);
+        assertThat(ArgumentFiles.expand(LINE, words)).containsExactly(words);
+        assertThat(ArgumentFiles.expand(LINE, "kv", "put", "--", "key", "@@x")).endsWith("@x");
     }
 }

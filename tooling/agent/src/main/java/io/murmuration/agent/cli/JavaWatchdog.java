@@ -74,7 +74,7 @@ final class JavaWatchdog {
     }
 
     /** Only memory links a process to the program once its parent has ended. */
-    private static void follow(Set<ProcessHandle> family) {
+    static void follow(Set<ProcessHandle> family) {
         family.removeIf(each -> !each.isAlive());
         for (ProcessHandle each : List.copyOf(family)) {
             if (each.parent().filter(family::contains).isEmpty()) {

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +37,7 @@ final class Watchdog implements AutoCloseable {
 
     private static final String VARIABLE = "MURMURATION_PROGRAM";
     private static final long LOOK_MILLIS = 20;
+    private static final long FOLLOW_MILLIS = 500;
 
     /** The exit code after a signal is its number above this one. */
     private static final int SIGNALS_FROM = 128;
@@ -45,7 +49,8 @@ final class Watchdog implements AutoCloseable {
 
     /**
      * A process is stopped before its children are listed, so that it starts no further one. A whole
-     * generation is stopped at once, since each listing takes time.
+     * generation is stopped at once, since each listing takes time. With -F, the grep of BusyBox
+     * would read only the first variable.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
@@ -71,7 +76,7 @@ final class Watchdog implements AutoCloseable {
             }
             marked() {
               if [ -r "$proc/self/environ" ]; then
-                grep -lsF "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
+                grep -ls "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
               else
                 ps axeww -o pid= -o command= | while read -r pid rest; do
                   case $rest in *"$mark"*) echo "$pid" ;; esac
@@ -117,7 +122,7 @@ final class Watchdog implements AutoCloseable {
      */
     private final @Nullable Process witness;
 
-    /** The program, and the children that it had when it was told to stop. */
+    /** The program, and its children as last seen. Nothing else links those of other users. */
     private final Set<ProcessHandle> family = ConcurrentHashMap.newKeySet();
 
     /** Those of the family that this user may not kill, as under sudo. */
@@ -192,14 +197,29 @@ final class Watchdog implements AutoCloseable {
     }
 
     private void kill(ProcessHandle process) {
-        if (!process.destroyForcibly() && process.isAlive() && foreign.add(process)) {
+        if (!process.destroyForcibly() && runs(process) && foreign.add(process)) {
             System.err.println("murmuration: this user may not kill process " + process.pid()
                     + " of the program, so this command waits until it has ended");
         }
     }
 
     private void awaitForeign() {
-        foreign.forEach(each -> each.onExit().join());
+        while (foreign.stream().anyMatch(Watchdog::runs)) {
+            new CompletableFuture<>()
+                    .completeOnTimeout(true, LOOK_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    /** A process counts as alive until it is reaped, and some containers never reap. */
+    private static boolean runs(ProcessHandle process) {
+        try {
+            String status =
+                    Files.readString(Path.of("/proc/" + process.pid() + "/status"), StandardCharsets.ISO_8859_1);
+            return process.isAlive() && !status.contains("\nState:\tZ");
+        } catch (IOException noProc) {
+            return process.isAlive();
+        }
     }
 
     /**
@@ -207,10 +227,14 @@ final class Watchdog implements AutoCloseable {
      * children, and kills all else that it has started. A script ends at a signal before they do.
      */
     int waitFor(Process program) throws InterruptedException {
-        int exitCode = program.waitFor();
+        while (!program.waitFor(FOLLOW_MILLIS, TimeUnit.MILLISECONDS)) {
+            JavaWatchdog.follow(family);
+        }
+        int exitCode = program.exitValue();
         if (isStopping || isOfSignal(exitCode) || isOfSignal(endWitness())) {
-            awaitFamily(Long.MAX_VALUE);
+            awaitFamily(isStopping ? Long.MAX_VALUE : 0);
             killRest();
+            family.forEach(this::kill);
             awaitForeign();
         }
         return exitCode;
@@ -250,8 +274,7 @@ final class Watchdog implements AutoCloseable {
 
     private void awaitFamily(long nanos) throws InterruptedException {
         long began = System.nanoTime();
-        // A killed process counts as alive until it is reaped, and some containers never reap.
-        while (family.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - began < nanos) {
+        while (family.stream().anyMatch(Watchdog::runs) && System.nanoTime() - began < nanos) {
             if (swept.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                 return;
             }

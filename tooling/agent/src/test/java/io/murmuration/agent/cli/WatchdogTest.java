@@ -198,6 +198,24 @@ class WatchdogTest {
         }
     }
 
+    /** Only the look at the running script finds this child, as it does one of another user. */
+    @Test
+    @Tag("slow")
+    void soDoesItWithAChildWithoutTheMark() throws Exception {
+        try (Watchdog watchdog = Watchdog.start()) {
+            Process program =
+                    watchdog.run(new ProcessBuilder("sh", "-c", "env -i sleep 600 & echo $!; sleep 10; kill -9 $$"));
+            ProcessHandle child = printedBy(program);
+            try {
+                watchdog.waitFor(program);
+
+                child.onExit().get(30, TimeUnit.SECONDS);
+            } finally {
+                child.destroyForcibly();
+            }
+        }
+    }
+
     @Test
     void aScriptThatCatchesTheSignalOfItsJobTakesItsChildWithIt() throws Exception {
         try (Watchdog watchdog = Watchdog.start()) {
