@@ -22,6 +22,7 @@ import io.murmuration.testkit.junit.MurmurationTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -245,6 +246,106 @@ class StashedMessagesTest {
         pass(70);
 
         assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    /** Stashes all messages until "go", which unstashes them to the next behavior. */
+    private static Behavior<String> until(Function<StashBuffer<String>, Behavior<String>> next) {
+        return Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message ->
+                        message.equals("go") ? Guards.unstashAll(stash, next.apply(stash)) : stash(stash, message)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void itComesAgainIfItsEntityStopsWithItInASecondStash(boolean isPersistent) {
+        Iterator<Boolean> isFirstLife = List.of(true, false).iterator();
+        behavior = entity ->
+                isFirstLife.next() ? until(stash -> isPersistent ? new Gate() : loading(entity)) : ready(entity);
+        send("first");
+        tell("give up");
+        tell("go");
+        pass(20);
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainIfItsHandlerHasStashedItAndUnstashedAgain() {
+        Iterator<Boolean> isFirstLife = List.of(true, false).iterator();
+        behavior = entity -> !isFirstLife.next()
+                ? ready(entity)
+                : until(stash -> Behaviors.receiveMessage(message -> {
+                    stash.stash(message);
+                    return Guards.unstashAll(stash, wrapping(entity, stash));
+                }));
+        send("first");
+        tell("go");
+        tell("throw");
+        pass(20);
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itIsHandledOnceIfItStopsTheBehaviorThatHasStashedIt() {
+        behavior = entity -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> {
+                    if (message.equals("go")) {
+                        work.complete(true);
+                        return Guards.unstashAll(stash, Behaviors.same());
+                    }
+                    return work.isDone() && handled.add(message) ? Behaviors.stopped() : stash(stash, message);
+                }));
+        send("first");
+        tell("go");
+        pass(20);
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainIfItWasStashedAfterItsHandlerHadUnstashed() {
+        behavior = entity -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> {
+                    if (message.equals("throw")) {
+                        return fail();
+                    } else if (message.startsWith("out ")) {
+                        return handled.add(message) ? Behaviors.same() : fail();
+                    }
+                    Behavior<String> next = stash.unstash(Behaviors.same(), 1, each -> "out " + each);
+                    stash.stash(message);
+                    return next;
+                }));
+        tell("a");
+        send("first");
+        List.of("throw", "b").forEach(this::tell);
+
+        assertThat(handled).containsExactly("out a", "out first");
+    }
+
+    @Test
+    void oneThatUnstashesIsNotTakenForTheCopiesOfOthers() {
+        behavior = entity -> until(stash -> wrapping(entity, stash));
+        tell("plain");
+        send("go");
+        pass(70);
+
+        assertThat(events).noneMatch(WorkerEvent.SetAside.class::isInstance);
+    }
+
+    @Test
+    void itIsHandledOnceFromAStashThatOutlivesARestart() {
+        behavior = entity -> Behaviors.withStash(
+                10, stash -> Behaviors.supervise(wrapping(entity, stash)).onFailure(SupervisorStrategy.restart()));
+        send("first");
+        tell("throw");
+        tell("loaded");
+        pass(20);
+
+        assertThat(handled).containsExactly("<first>");
     }
 
     @Test

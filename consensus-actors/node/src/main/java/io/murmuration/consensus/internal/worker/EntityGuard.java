@@ -20,11 +20,11 @@ import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,10 +146,17 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         confirmation = confirmation == null ? work : confirmation.thenCombine(work, (first, second) -> true);
     }
 
-    /** The actor of this thread passes an element of a stash to its behavior. */
-    static void unstashes(Object element) {
+    /** See {@link StashedMessages#takes}, for the actor of this thread. */
+    static Consumer<Behavior<?>> unstashes(Object element, boolean waits) {
+        return Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null
+                ? guard.stashed.takes(element, waits)
+                : next -> {};
+    }
+
+    /** The actor of this thread passes the elements of a stash to this behavior. */
+    static void unstashesTo(Behavior<?> behavior) {
         if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null) {
-            guard.stashed.unstashes(element);
+            guard.stashed.becomes(behavior);
         }
     }
 
@@ -295,7 +302,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         }
         Object own = message instanceof StopSignal.Message stop ? stop.message() : message;
         if (stashed != null && AkkaStash.isFailedWrite(own)) {
-            failStashed(NOT_WRITTEN.why());
+            stashed.failMoved(NOT_WRITTEN.why());
         }
         Behavior<Object> next = pass(context, own, target);
         if (writes) {
@@ -312,10 +319,12 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     private Behavior<Object> pass(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        if (stashed != null) {
-            stashed.receives(message);
+        Consumer<Behavior<?>> took = stashed == null ? null : stashed.takes(message, false);
+        Behavior<Object> next = Behavior.start(target.apply(context, message), context);
+        if (took != null) {
+            took.accept(next);
         }
-        return Behavior.start(target.apply(context, message), context);
+        return next;
     }
 
     /**
@@ -394,15 +403,15 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             return Behaviors.same();
         }
         Behavior<Object> before = context.asScala().currentBehavior();
-        Stashes stashes = new Stashes(context.asScala(), before);
-        Map<Object, Integer> counted = stashes.count();
+        stashed = stashed == null ? new StashedMessages(run, before) : stashed;
+        Function<Behavior<?>, @Nullable CompletionStage<?>> end =
+                stashed.follow(own, message, context.asScala(), before);
         Behavior<Object> next = apply(context, message, own.trace(), target);
-        // A behavior that stays the same may have made a stash, too.
-        stashes.follow(context.asScala(), next == Behaviors.same() ? before : next);
-        Set<Object> parts = stashes.addedFor(message, counted);
-        if (!parts.isEmpty()) {
-            stashed = stashed == null ? new StashedMessages(run, before) : stashed;
-            addConfirmation(stashed.add(own, parts, stashes));
+        CompletionStage<?> work = end.apply(next);
+        if (work != null) {
+            addConfirmation(work);
+        } else if (stashed != null && stashed.isEmpty()) {
+            stashed = null;
         }
         return next;
     }

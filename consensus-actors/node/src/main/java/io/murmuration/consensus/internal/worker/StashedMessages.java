@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.worker;
 
 import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.scaladsl.ActorContext;
 import io.murmuration.consensus.internal.worker.EntityMessage.Stored;
 import java.time.Duration;
@@ -10,6 +11,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,21 +27,24 @@ final class StashedMessages {
      */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    private static final String RESTARTED =
+            "a supervisor has restarted its entity before that had handled it from its stash";
+
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedStage(true);
 
     /**
-     * A message may be stashed again as another object. Only an {@link UnstashGuard} tells which
-     * element the behavior handles. Without it, each new element may be such a copy.
+     * What the behavior stashes while it has a message in hand may be a copy of that. Akka's own
+     * unstashing passes no guard, so each element that is new after it may be such a copy.
      */
     private static final class Waiting {
         final Stored message;
         final Stashes stashes;
 
         /** The elements that are the message, or may be. */
-        final Set<Object> parts;
+        final Set<Object> parts = Stashes.byIdentity();
 
         /** The objects that are certainly no copies of it. */
-        Set<Object> others;
+        Set<Object> others = Stashes.byIdentity();
 
         /** Completes with the work that confirms it. */
         final CompletableFuture<CompletionStage<?>> handled = new CompletableFuture<>();
@@ -48,48 +54,76 @@ final class StashedMessages {
 
         CompletionStage<?> work = NO_WORK;
 
-        /** Whether a guard has passed a part on since the actor last returned. */
-        boolean wasUnstashed;
-
-        /** Whether that is the last element that a guard has passed on. */
+        /** Whether the behavior handles a part at this moment. */
         boolean isInHand;
 
-        Waiting(Stored message, Set<Object> parts, Stashes stashes) {
+        /** Whether it has handled one since the actor last returned. */
+        boolean wasInHand;
+
+        /** Whether its first handler runs. Unstashing to {@code same} enters the actor again. */
+        boolean isNew = true;
+
+        /** Whether a restart may have left its stash behind. */
+        boolean isInDoubt;
+
+        Waiting(Stored message, Object opened, Stashes stashes) {
             this.message = message;
-            this.parts = parts;
             this.stashes = stashes;
-            others = stashes.elements();
+            parts.add(opened);
         }
 
-        void unstashes(Object next) {
+        /** @param waits whether the element only goes into a stash within Akka */
+        void takes(Object next, boolean waits) {
+            if (isInHand) {
+                addCopies();
+                // It has left its stash already.
+                addIfCopy(next);
+            }
+            isInHand = !waits && parts.remove(next);
+            if (isInHand) {
+                resume();
+                others.remove(next);
+            } else if (!parts.contains(next)) {
+                others.add(next);
+            }
+        }
+
+        void resume() {
+            isInHand = true;
+            wasInHand = true;
+            others.addAll(stashes.elements());
+        }
+
+        void took(Behavior<?> next) {
+            if (next != Behaviors.same()) {
+                stashes.follow(next);
+            }
             if (isInHand) {
                 addCopies();
             }
-            isInHand = parts.remove(next);
-            if (isInHand) {
-                wasUnstashed = true;
-                others.addAll(stashes.elements());
-                others.remove(next);
+            isInHand = false;
+        }
+
+        void addCopies() {
+            stashes.elements().forEach(this::addIfCopy);
+        }
+
+        private void addIfCopy(Object element) {
+            if (!others.contains(element)) {
+                parts.add(element);
             }
         }
 
-        private void addCopies() {
-            stashes.elements().stream().filter(each -> !others.contains(each)).forEach(parts::add);
-        }
-
         boolean hasMoved() {
-            return wasUnstashed || !stashes.elements().containsAll(parts);
+            return wasInHand || !stashes.elements().containsAll(parts);
         }
 
         /** Returns whether it was handled, and is in no stash of this behavior in any form. */
-        boolean hasLeft(ActorContext<?> actor, Behavior<?> now) {
-            if (hasMoved()) {
-                Set<Object> there = stashes.elements();
-                if (!isInHand && there.containsAll(parts)) {
-                    others.addAll(there);
-                }
+        boolean hasLeft(Behavior<?> now) {
+            Set<Object> there = stashes.elements();
+            if (isInHand || !there.containsAll(parts)) {
                 // It may have gone to another stash.
-                stashes.follow(actor, now);
+                stashes.follow(now);
                 there = stashes.elements();
                 if (!Behavior.isAlive(now) && !there.containsAll(parts)) {
                     // Akka empties the stash of a behavior that stops.
@@ -98,9 +132,9 @@ final class StashedMessages {
                 addCopies();
                 parts.retainAll(there);
             }
-            others = stashes.elements();
-            wasUnstashed = false;
+            others = there;
             isInHand = false;
+            wasInHand = false;
             return parts.isEmpty();
         }
     }
@@ -121,14 +155,32 @@ final class StashedMessages {
         return all.isEmpty() && unconfirmed == null;
     }
 
-    /** Returns the work that confirms a message which has just been stashed. */
-    CompletionStage<?> add(Stored message, Set<Object> parts, Stashes stashes) {
-        Waiting waiting = new Waiting(message, parts, stashes);
+    /**
+     * Follows a message that the behavior gets next.
+     *
+     * @return gets the resulting behavior, and gives the work that confirms the message; null
+     *     unless it was stashed
+     */
+    Function<Behavior<?>, @Nullable CompletionStage<?>> follow(
+            Stored message, Object opened, ActorContext<?> actor, Behavior<?> before) {
+        Waiting waiting = new Waiting(message, opened, new Stashes(actor, before));
         all.add(waiting);
-        return await(waiting);
+        return next -> {
+            waiting.isNew = false;
+            if (next == Behaviors.same()) {
+                // A behavior that stays the same may have made a stash, too.
+                waiting.stashes.follow(before);
+                waiting.addCopies();
+            }
+            if (waiting.parts.isEmpty()) {
+                all.remove(waiting);
+                return null;
+            }
+            return await(waiting);
+        };
     }
 
-    /** Does the same for one that an earlier delivery has left in a stash; null for another. */
+    /** Returns that work for one that an earlier delivery has left in a stash; null for another. */
     @Nullable
     CompletionStage<?> again(Stored message) {
         Waiting done = unconfirmed;
@@ -158,14 +210,24 @@ final class StashedMessages {
         return delivery.thenCompose(work -> work.thenApply(done -> true));
     }
 
-    /** The behavior gets a message that comes from no stash. */
-    void receives(Object message) {
-        all.forEach(each -> each.others.add(message));
+    /**
+     * The behavior gets a message, from its mailbox or from a stash.
+     *
+     * @param waits whether that only goes into a stash within Akka
+     * @return gets the resulting behavior
+     */
+    Consumer<Behavior<?>> takes(Object element, boolean waits) {
+        List<Waiting> interrupted = all.stream().filter(each -> each.isInHand).toList();
+        all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
+        return next -> {
+            all.forEach(each -> each.took(next));
+            interrupted.forEach(Waiting::resume);
+        };
     }
 
-    /** The behavior gets an element of a stash. */
-    void unstashes(Object element) {
-        all.forEach(each -> each.unstashes(AkkaStash.commandOf(element)));
+    /** The messages of a stash go to this behavior. */
+    void becomes(Behavior<?> next) {
+        all.forEach(each -> each.stashes.follow(next));
     }
 
     /** The behavior has named work that confirms its message, which may be one from a stash. */
@@ -182,14 +244,27 @@ final class StashedMessages {
         List<@Nullable Object> before = restarts;
         restarts = AkkaStash.restartsOf(now);
         if (AkkaStash.hasRestarted(before, restarts)) {
-            fail("a supervisor has restarted its entity before that had handled it from its stash");
-        } else if (!AkkaStash.wouldTake(now)) {
-            all.removeIf(each -> hasLeft(each, actor, now));
+            failMoved(RESTARTED);
+            all.forEach(each -> each.isInDoubt = true);
+        }
+        if (!AkkaStash.wouldTake(now)) {
+            all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
         }
     }
 
-    private boolean hasLeft(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
-        if (!waiting.hasLeft(actor, now)) {
+    /** A stash outlives a restart if it was made outside of the supervisor, as by persistence. */
+    private static boolean isLeftBehind(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
+        boolean isGone =
+                waiting.isInDoubt && !new Stashes(actor, now).elements().containsAll(waiting.parts);
+        waiting.isInDoubt = false;
+        if (isGone) {
+            fail(waiting.handled, RESTARTED);
+        }
+        return isGone;
+    }
+
+    private boolean hasLeft(Waiting waiting, Behavior<?> now) {
+        if (!waiting.hasLeft(now)) {
             return false;
         }
         // The name of a reminder may be used again, so it does not identify one.
@@ -199,6 +274,13 @@ final class StashedMessages {
         }
         waiting.handled.complete(waiting.work);
         return true;
+    }
+
+    /** Lets those come again that the behavior may have handled before it failed. */
+    void failMoved(String why) {
+        List<Waiting> moved = all.stream().filter(Waiting::hasMoved).toList();
+        moved.forEach(each -> fail(each.handled, why));
+        all.removeAll(moved);
     }
 
     /** Lets all come again. */

@@ -83,11 +83,13 @@ final class Stashes {
         }
     };
 
+    private final ActorContext<?> actor;
     private final Set<StashBuffer<?>> all = byIdentity();
 
     /** Finds the stashes of a behavior of this actor. */
     Stashes(ActorContext<?> actor, Behavior<?> behavior) {
-        follow(actor, behavior);
+        this.actor = actor;
+        follow(behavior);
     }
 
     static <T> Set<T> byIdentity() {
@@ -95,7 +97,7 @@ final class Stashes {
     }
 
     /** Adds those of a later behavior. */
-    void follow(ActorContext<?> actor, Behavior<?> behavior) {
+    void follow(Behavior<?> behavior) {
         StashBuffer<?> ofEffects = AkkaStash.ownStash(behavior);
         if (ofEffects != null) {
             all.add(ofEffects);
@@ -178,35 +180,15 @@ final class Stashes {
         }
     }
 
-    /** Returns how often each object is in the stashes, by its identity. */
-    Map<Object, Integer> count() {
-        IdentityHashMap<Object, Integer> counts = new IdentityHashMap<>();
+    /** Returns the elements of all stashes, by their identity. */
+    Set<Object> elements() {
+        Set<Object> elements = byIdentity();
         for (StashBuffer<?> stash : all) {
             stash.foreach(element -> {
-                counts.merge(AkkaStash.commandOf(element), 1, Integer::sum);
+                elements.add(AkkaStash.commandOf(element));
                 return BoxedUnit.UNIT;
             });
         }
-        return counts;
-    }
-
-    Set<Object> elements() {
-        Set<Object> elements = byIdentity();
-        elements.addAll(count().keySet());
         return elements;
-    }
-
-    /** Returns a message that is stashed now, or else the new elements, which may be its copies. */
-    Set<Object> addedFor(Object message, Map<Object, Integer> before) {
-        Map<Object, Integer> now = count();
-        Set<Object> added = byIdentity();
-        if (now.containsKey(message)) {
-            added.add(message);
-        } else {
-            now.keySet().stream()
-                    .filter(each -> now.getOrDefault(each, 0) > before.getOrDefault(each, 0))
-                    .forEach(added::add);
-        }
-        return added;
     }
 }

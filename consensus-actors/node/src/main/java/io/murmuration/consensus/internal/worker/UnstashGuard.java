@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
+import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
@@ -11,6 +12,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,9 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     private final Leadership leadership;
     private final StashBuffer<?> stash;
 
+    /** The behavior behind this guard. */
+    private Behavior<?> current = Behaviors.same();
+
     private UnstashGuard(Leadership leadership, StashBuffer<?> stash) {
         super(Object.class);
         this.leadership = leadership;
@@ -38,11 +43,31 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     }
 
     @Override
+    public Behavior<Object> aroundStart(TypedActorContext<Object> context, PreStartTarget<Object> target) {
+        Behavior<Object> started = target.start(context);
+        EntityGuard.unstashesTo(started);
+        return note(started);
+    }
+
+    @Override
+    public Behavior<Object> aroundSignal(
+            TypedActorContext<Object> context, Signal signal, SignalTarget<Object> target) {
+        return note(target.apply(context, signal));
+    }
+
+    private Behavior<Object> note(Behavior<Object> next) {
+        current = next == Behaviors.same() || Behavior.isUnhandled(next) ? current : next;
+        return next;
+    }
+
+    @Override
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (leadership.isValid()) {
-            EntityGuard.unstashes(message);
-            return target.apply(context, message);
+            Consumer<Behavior<?>> took = EntityGuard.unstashes(message, AkkaStash.wouldTake(current));
+            Behavior<Object> next = Behavior.start(target.apply(context, message), context);
+            took.accept(next == current ? Behaviors.same() : next);
+            return note(next);
         }
         return drop(context.asJava().getSelf(), stash, stash.size() + 1);
     }
@@ -99,8 +124,9 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
                         return drop(actor, stash, stash.size());
                     }
                     goesOn = false;
-                    EntityGuard.unstashes(stash.head());
+                    Consumer<Behavior<?>> took = EntityGuard.unstashes(stash.head(), false);
                     arguments[0] = method.invoke(stash, arguments);
+                    took.accept(Behaviors.same());
                 }
                 return arguments[0];
             } finally {
