@@ -14,6 +14,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -150,6 +151,10 @@ public final class FolderArbiter implements Arbiter {
 
     private Optional<String> replace(Path home, String expected, byte[] bytes) throws IOException {
         if (!VERSION.matcher(expected).matches() || Files.notExists(home.resolve(HEAD + expected))) {
+            // Java 25 also says that of a path below a file.
+            if (Files.isRegularFile(folder)) {
+                throw new NotDirectoryException(folder.toString());
+            }
             return Optional.empty();
         }
         String version = versionAfter(countOf(expected));
