@@ -183,8 +183,9 @@ public final class ClusterRecovery {
         List<String> nodes =
                 replay.addresses().stream().map(ReplicaAddress::node).sorted().toList();
         long newestRevision = store.revision();
+        List<String> replaced = logs.replacedIn(store, former.clusterId());
         long revision = cluster.takeStore(replay, store, self, term, quiet);
-        List<String> groups = takeGroups(former.clusterId(), self);
+        List<String> groups = takeGroups(former.clusterId(), self, replaced);
         return new Recovered(
                 former.clusterId(),
                 cluster.id(),
@@ -218,11 +219,18 @@ public final class ClusterRecovery {
         return backup.store().term();
     }
 
-    /** Creates the logs of the groups of applications, and returns their names. */
-    private List<String> takeGroups(long formerCluster, ReplicaAddress self) {
+    /**
+     * Creates the logs of the groups of applications, and returns their names.
+     *
+     * @param replaced those that have gone on without the log of this node
+     */
+    private List<String> takeGroups(long formerCluster, ReplicaAddress self, List<String> replaced) {
         List<String> groups = new ArrayList<>();
         for (String group : directory.groups()) {
-            if (!group.equals(Coordination.STORE) && logs.exists(group) && copyGroup(group, formerCluster, self)) {
+            if (!group.equals(Coordination.STORE)
+                    && !replaced.contains(group)
+                    && logs.exists(group)
+                    && copyGroup(group, formerCluster, self)) {
                 groups.add(group);
             }
         }

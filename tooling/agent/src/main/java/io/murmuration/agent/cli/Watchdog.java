@@ -48,9 +48,9 @@ final class Watchdog implements AutoCloseable {
     private static final String APART = "command -v setsid && exec setsid \"$@\"; exec \"$@\"";
 
     /**
-     * A process is stopped before its children are listed, so that it starts no further one. A whole
-     * generation is stopped at once, since each listing takes time. With -F, the grep of BusyBox
-     * would read only the first variable.
+     * A process is stopped before its children are listed, so that it starts no further one. A
+     * whole generation is stopped at once, since each listing takes time. With -F, the grep of
+     * BusyBox would read only the first variable.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM

@@ -1,8 +1,11 @@
 package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.ClusterRecovery;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.ReplicatedGroup;
@@ -199,11 +202,44 @@ class OwnGroupsTest {
             cluster.faults().restart(leaving);
 
             cluster.await(leaving.coordination().decommission(Duration.ofSeconds(10)));
+            leaving.coordination().run(Memo.REPLICATED);
+            cluster.time().advance(Duration.ofSeconds(5));
             cluster.faults().crash(leaving);
 
             assertThat(cluster.await(
                             cluster.node(1).coordination().run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE)))
                     .isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void theOnlyNodeThatRunsAGroupIsNotDecommissioned() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Coordination only = cluster.node(3).coordination();
+            cluster.await(only.run(Memo.REPLICATED).apply("kept"));
+
+            assertThatThrownBy(() -> cluster.await(only.decommission(Duration.ofSeconds(10))))
+                    .hasMessageContaining("run the group on another node first");
+        }
+    }
+
+    @Test
+    void aRecoveryLeavesOutALogWithoutWhichItsGroupHasGoneOn() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Node idle = cluster.node(3);
+            cluster.await(idle.coordination().run(Memo.REPLICATED).apply("old"));
+            cluster.faults().crash(idle);
+            cluster.faults().restart(idle);
+            ReplicatedGroup<String, String> group =
+                    cluster.node(1).coordination().run(Memo.REPLICATED);
+            cluster.time().advance(Duration.ofSeconds(40));
+            cluster.await(group.apply("new"));
+            cluster.faults().crash(idle);
+
+            try (NodeDirectory directory = cluster.imageOf(idle).open()) {
+                assertThat(directory.groups()).contains("memo");
+                assertThat(ClusterRecovery.recover(directory).groups()).isEmpty();
+            }
         }
     }
 

@@ -115,7 +115,7 @@ final class LayerRules {
     /** These read what programs or the kernel have written, or may not use {@code SavedText}. */
     private static final String OTHER_READERS = ".*\\.(SavedText"
             + "|Backup|BackupCommand|BackupFolder|DiskCache|FolderArbiter|RecordPart|RunDirectory|SyncedFile"
-            + "|LockFile|MetricsPage|OpenFiles|ProgramFile|FileFence|ChatCommand|JavaWatchdog)(\\$.*)?";
+            + "|LockFile|MetricsPage|OpenFiles|ProgramFile|FileFence|ChatCommand|(Java)?Watchdog)(\\$.*)?";
 
     private LayerRules() {}
 

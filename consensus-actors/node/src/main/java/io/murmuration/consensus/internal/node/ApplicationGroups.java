@@ -36,7 +36,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,6 +122,11 @@ final class ApplicationGroups {
         String name = replicated.name();
         wanted.put(name, replicated);
         if (host.hosted(name) != null || !mayStart()) {
+            return;
+        }
+        if (host.isDecommissioning()) {
+            // It would take a parked group with it. A decommission that fails lets it start.
+            retryLater(replicated, new IllegalStateException("this node is decommissioned"));
             return;
         }
         if (!busy.add(name)) {
@@ -235,8 +239,8 @@ final class ApplicationGroups {
         String name = replicated.name();
         try {
             boolean hasParking = parking.term() > 0 || parking.parts() > 0;
-            if (hasParking) {
-                logs.setAsideIfReplaced(name, parking);
+            if (logs.isReplaced(name, parking)) {
+                logs.directory().setGroupAside(name);
             }
             boolean begins = !logs.exists(name);
             // The first founder has no special part in a group of which the store has had a log.
@@ -491,25 +495,23 @@ final class ApplicationGroups {
 
     /** Gives those logs now. Completes in the actor, with the groups that the store has refused. */
     CompletionStage<List<String>> parkIdle() {
-        CompletionStage<List<String>> kept = CompletableFuture.completedStage(List.of());
-        for (String name : withLogs()) {
-            if (host.hosted(name) == null) {
-                kept = kept.thenCompose(before -> when(() -> busy.add(name))
-                        .thenCompose(mine -> host.hosted(name) == null
-                                ? needed(name).thenCompose(state -> give(state, contentOf(state)))
-                                : CompletableFuture.completedStage(true))
-                        .handleAsync(
-                                (isDone, failure) -> {
-                                    busy.remove(name);
-                                    return failure == null && isDone
-                                            ? before
-                                            : Stream.concat(before.stream(), Stream.of(name))
-                                                    .toList();
-                                },
-                                actor));
+        return when(busy::isEmpty).thenCompose(none -> {
+            List<String> idle = withLogs().stream()
+                    .filter(name -> host.hosted(name) == null)
+                    .toList();
+            busy.addAll(idle);
+            List<String> kept = new ArrayList<>(idle);
+            CompletionStage<?> all = CompletableFuture.completedStage(true);
+            for (String name : idle) {
+                all = all.thenCompose(before -> needed(name))
+                        .thenCompose(state -> give(state, contentOf(state)))
+                        .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
             }
-        }
-        return kept;
+            return all.thenApply(last -> {
+                idle.forEach(busy::remove);
+                return kept;
+            });
+        });
     }
 
     private void parkIfUnused(String name) {

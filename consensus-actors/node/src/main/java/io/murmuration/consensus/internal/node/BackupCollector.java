@@ -6,8 +6,6 @@ import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
-import io.murmuration.consensus.api.KeyValue;
-import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
@@ -16,8 +14,6 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.store.Store;
-import io.murmuration.consensus.store.StoreCodec;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,15 +167,12 @@ public final class BackupCollector {
 
         static Known in(FrozenGroup frozen, Store store, long cluster) {
             Bytes founders = GroupBootstrap.founders();
-            List<String> founded = find(store, KeyRange.prefix(founders)).stream()
+            List<String> founded = ParkedGroup.find(store, KeyRange.prefix(founders)).stream()
                     .map(entry -> entry.key().toArray())
                     .map(key -> new String(key, founders.size(), key.length - founders.size(), StandardCharsets.UTF_8))
                     .toList();
             Map<String, Parking> parked = new TreeMap<>();
-            for (String group : founded) {
-                find(store, KeyRange.single(ParkedGroup.key(group)))
-                        .forEach(entry -> parked.put(group, ParkedGroup.of(entry, cluster)));
-            }
+            founded.forEach(group -> parked.put(group, ParkedGroup.in(store, group, cluster)));
             Map<String, State> given = new TreeMap<>();
             parked.forEach((group, parking) -> {
                 if (parking.parts() > 0) {
@@ -191,7 +184,10 @@ public final class BackupCollector {
 
         private static State bestLog(ParkedGroup group, Store store) {
             List<byte[]> parts = group.partKeys().stream()
-                    .map(key -> find(store, KeyRange.single(key)).get(0).value().toArray())
+                    .map(key -> ParkedGroup.find(store, KeyRange.single(key))
+                            .get(0)
+                            .value()
+                            .toArray())
                     .toList();
             Parking.Log best = group.parking().best();
             long snapshotIndex = best.index() - GroupImage.countEntries(GroupImage.chunks(parts));
@@ -216,11 +212,6 @@ public final class BackupCollector {
             return ofNode.stream()
                     .filter(own -> own.group().equals(group) && parking.lacks(own.log()))
                     .anyMatch(own -> parking.with(own.log(), 1).isParked());
-        }
-
-        private static List<KeyValue> find(Store store, KeyRange range) {
-            return StoreCodec.decodeRange(store.query(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(range)))))
-                    .entries();
         }
     }
 

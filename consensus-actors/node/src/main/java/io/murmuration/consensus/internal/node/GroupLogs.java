@@ -8,6 +8,7 @@ import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.InitialSnapshot;
+import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogRefusedException;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -21,14 +22,18 @@ import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.store.Store;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens and creates the logs of one node's groups. */
 public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaHost.class);
     private static final int PART_BYTES = 4 << 20;
 
     /**
@@ -96,11 +101,13 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         SegmentedLog log = openOrCreate(group, cluster, self, founding);
         try {
             directory.noteLog(group, self.replica());
-            return log;
-        } catch (RuntimeException e) {
-            log.close();
-            throw e;
+        } catch (LogException full) {
+            LOG.warn(
+                    "the loss of this log would go unnoticed until the next start: group={} reason={}",
+                    group,
+                    full.getMessage());
         }
+        return log;
     }
 
     private SegmentedLog openOrCreate(String group, long cluster, ReplicaAddress self, GroupBootstrap founding) {
@@ -109,14 +116,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             return open(group, new ReplicaIdentity(cluster, replica));
         }
         ReplicaIdentity identity = new ReplicaIdentity(cluster, self.replica());
+        if (directory.hasHadLog(group, self.replica()) && !directory.hasSetAside(group)) {
+            throw DamagedLogException.gone(group, directory.place());
+        }
         if (founding.founder() != self.replica()) {
-            if (directory.hasSetAside(group)) {
-                // After a crash, a log that was set aside may have no replacement yet.
-                return makeAnother(group, cluster);
-            } else if (directory.hasHadLog(group, self.replica())) {
-                throw DamagedLogException.gone(group, directory.place());
-            }
-            return make(group, identity);
+            // After a crash, a log that was set aside may have no replacement yet.
+            return directory.hasSetAside(group) ? makeAnother(group, cluster) : make(group, identity);
         }
         if (founding.begun()) {
             throw DamagedLogException.gone(group, directory.place());
@@ -198,17 +203,21 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    /** Sets the log of a group aside if the group has gone on without it. */
-    void setAsideIfReplaced(String group, Parking parking) {
-        if (exists(group)) {
-            boolean isOutdated;
-            try (SegmentedLog log = open(group, SegmentedLog.identity(directory.logDisk(group)))) {
-                isOutdated = parking.replaces(endOf(log, List.of()));
-            }
-            if (isOutdated) {
-                directory.setGroupAside(group);
-            }
+    /** Returns whether a group has gone on without the closed log of this node. */
+    boolean isReplaced(String group, Parking parking) {
+        if ((parking.term() == 0 && parking.parts() == 0) || !exists(group)) {
+            return false;
         }
+        try (SegmentedLog log = open(group, SegmentedLog.identity(directory.logDisk(group)))) {
+            return parking.replaces(endOf(log, List.of()));
+        }
+    }
+
+    /** Returns the groups that have gone on without this node, as the store of a cluster says. */
+    public List<String> replacedIn(Store store, long cluster) {
+        return directory.groups().stream()
+                .filter(group -> isReplaced(group, ParkedGroup.in(store, group, cluster)))
+                .toList();
     }
 
     /** Returns the replica whose log of a group this node has; 0 if it has none that works. */

@@ -13,7 +13,9 @@ import io.murmuration.consensus.api.Txn;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +45,20 @@ record ParkedGroup(String name, long revision, Parking parking) {
                         .orElse(new ParkedGroup(name, 0, Parking.NONE.in(cluster))));
     }
 
-    static Parking of(KeyValue entry, long cluster) {
+    /** Reads it from the state of a replica. */
+    static Parking in(Store store, String name, long cluster) {
+        return find(store, KeyRange.single(key(name))).stream()
+                .map(entry -> of(entry, cluster))
+                .findAny()
+                .orElse(Parking.NONE);
+    }
+
+    static List<KeyValue> find(Store store, KeyRange range) {
+        return StoreCodec.decodeRange(store.query(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(range)))))
+                .entries();
+    }
+
+    private static Parking of(KeyValue entry, long cluster) {
         return Parking.decode(entry.value().toArray()).in(cluster);
     }
 

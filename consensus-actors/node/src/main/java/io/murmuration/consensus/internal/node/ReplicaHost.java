@@ -431,7 +431,7 @@ final class ReplicaHost {
 
     /** @param kept the groups that do not run here, and whose logs the store has not taken */
     private void decommission(Decommission.Request request, List<String> kept) {
-        if (kept.isEmpty() || request.lastMayGo()) {
+        if (kept.isEmpty() || mayEndGroups(request)) {
             Decommission.begin(
                     request,
                     replicas.keySet().stream()
@@ -444,6 +444,12 @@ final class ReplicaHost {
         }
     }
 
+    /** A transient node parks its groups when it stops, and a lone one has no heir. */
+    private boolean mayEndGroups(Decommission.Request request) {
+        boolean isAlone = located.keySet().stream().allMatch(each -> each == replicaId);
+        return request.lastMayGo() && (isAlone || settings.isTransient() || directory.isInHeap());
+    }
+
     private Decommission decommission(long group, Decommission.Request request) {
         // Every node of the cluster has a replica of the store, but only some have one of another
         // group.
@@ -454,11 +460,11 @@ final class ReplicaHost {
                 calls(group),
                 () -> new Leaver(hosted.replica, forgetful, isStore ? located.keySet() : Set.of()),
                 request.patience(),
-                request.lastMayGo()
+                (isStore ? request.lastMayGo() : mayEndGroups(request))
                         ? ""
                         : "no other replica of group '" + hosted.name
                                 + "' is alive, so its data would be gone with node " + node
-                                + ": start another node first");
+                                + (isStore ? ": start another node first" : ": run the group on another node first"));
     }
 
     private void onAdmissionAnswered(AdmissionAnswered answered) {

@@ -450,8 +450,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             if (signal instanceof Terminated && !isValid()) {
                 return expired();
             } else if (signal instanceof PostStop) {
-                failStashed(
-                        "its entity has stopped while it was in a stash, or within an unstashAll other than that of Guards");
+                failStashed("its entity has stopped with it in a stash, or within an unstashAll without Guards");
             }
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
             return signal instanceof PostStop ? next : resume(context, checkStashed(context, next));
