@@ -77,6 +77,10 @@ final class Watchdog implements AutoCloseable {
             marked() {
               if [ -r "$proc/self/environ" ]; then
                 grep -ls "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
+                # A process whose first thread has ended looks like a zombie.
+                for pid in $(grep -ls '^State:.Z' "$proc"/[0-9]*/status | tr -cd '0-9\\n'); do
+                  grep -qs "$mark" "$proc/$pid"/task/*/environ && echo "$pid"
+                done
               else
                 ps axeww -o pid= -o command= | while read -r pid rest; do
                   case $rest in *"$mark"*) echo "$pid" ;; esac
@@ -216,7 +220,7 @@ final class Watchdog implements AutoCloseable {
         try {
             String status =
                     Files.readString(Path.of("/proc/" + process.pid() + "/status"), StandardCharsets.ISO_8859_1);
-            return process.isAlive() && !status.contains("\nState:\tZ");
+            return process.isAlive() && !(status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n"));
         } catch (IOException noProc) {
             return process.isAlive();
         }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -91,6 +92,24 @@ class WatchdogTest {
     void soIsItsChildWithoutTheMark(String proc) throws Exception {
         String script = "( (env -i /bin/sh -c 'echo $$; exec sleep 600'; true) & ); exec sleep 600";
         Process holder = holder("/bin/sh", proc, "sh", "-c", script);
+
+        assertKilledWith(holder, printedBy(holder));
+    }
+
+    @Test
+    void soIsOneWhoseFirstThreadHasEnded(@TempDir Path folder) throws Exception {
+        Assumptions.assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "it needs Python");
+        Path worker = Files.writeString(folder.resolve("worker.py"), """
+                import ctypes, os, threading, time
+                def work():
+                    while "State:\\tZ" not in open("/proc/self/status").read():
+                        time.sleep(0.01)
+                    print(os.getpid(), flush=True)
+                    time.sleep(600)
+                threading.Thread(target=work).start()
+                ctypes.CDLL(None).pthread_exit(0)
+                """);
+        Process holder = holder("/bin/sh", "/proc", "sh", "-c", "(/usr/bin/python3 " + worker + " &); exec sleep 600");
 
         assertKilledWith(holder, printedBy(holder));
     }
