@@ -2,6 +2,7 @@ package io.murmuration.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -337,15 +338,69 @@ class StashedMessagesTest {
     }
 
     @Test
-    void itIsHandledOnceFromAStashThatOutlivesARestart() {
-        behavior = entity -> Behaviors.withStash(
-                10, stash -> Behaviors.supervise(wrapping(entity, stash)).onFailure(SupervisorStrategy.restart()));
+    void itIsHandledOnceFromTheStashOfAPersistentActorThatRestarts() {
+        behavior = entity ->
+                new Gate(SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1), 0));
         send("first");
-        tell("throw");
-        tell("loaded");
+        tell("fail a write");
+        pass(10);
+        tell("open");
         pass(20);
 
-        assertThat(handled).containsExactly("<first>");
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainIfARestartLeavesItInAStashThatNobodyEmpties() {
+        Iterator<Boolean> isFirstLife = List.of(true, false).iterator();
+        behavior = entity -> Behaviors.withStash(
+                10,
+                stash -> Behaviors.supervise(Behaviors.<String>setup(
+                                context -> isFirstLife.next() ? wrapping(entity, stash) : ready(entity)))
+                        .onFailure(SupervisorStrategy.restart()));
+        send("first");
+        tell("throw");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainAfterARestartByTheSecondOfTwoSupervisors() {
+        BackoffSupervisorStrategy backoff =
+                SupervisorStrategy.restartWithBackoff(Duration.ofSeconds(1), Duration.ofMinutes(1), 0);
+        behavior = entity -> Behaviors.supervise(Behaviors.supervise(Behaviors.<String>withStash(
+                                10,
+                                stash -> Behaviors.receiveMessage(message -> switch (message) {
+                                    case "inner" -> throw new ArithmeticException("as the test wants");
+                                    case "outer" -> fail();
+                                    case "loaded" -> Guards.unstashAll(stash, ready(entity));
+                                    default -> stash(stash, message);
+                                })))
+                        .onFailure(ArithmeticException.class, backoff.withResetBackoffAfter(Duration.ofHours(1))))
+                .onFailure(IllegalStateException.class, SupervisorStrategy.restart());
+        tell("outer");
+        send("first");
+        tell("inner");
+        tell("loaded");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    /** Fails at its first message, and then declares its supervisor again for each. */
+    private Behavior<String> supervisedAnew() {
+        return Behaviors.supervise(Behaviors.<String>receiveMessage(
+                        message -> !work.complete(true) && handled.add(message) ? supervisedAnew() : fail()))
+                .onFailure(SupervisorStrategy.restart());
+    }
+
+    @Test
+    void itComesAgainIfItFailsUnderASupervisorThatTheNextElementReplaces() {
+        behavior = entity -> until(stash -> supervisedAnew());
+        send("first");
+        tell("plain");
+        tell("go");
+
+        assertThat(handled).containsExactly("plain", "first");
     }
 
     @Test
@@ -476,9 +531,10 @@ class StashedMessagesTest {
 
     private record Row(Object a, Object b, Object c, Object d, Object e) {}
 
-    @Test
-    void itComesAgainFromAStashThatWasMadeForItByABehaviorThatStays() {
-        behavior = entity -> {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void itComesAgainFromAStashThatWasMadeForItByABehaviorThatStays(boolean wasStashedBefore) {
+        Function<EntityContext, Behavior<String>> withLanes = entity -> {
             Map<String, StashBuffer<String>> lanes = new TreeMap<>();
             return Behaviors.receiveMessage(message -> switch (message) {
                 case "throw" -> fail();
@@ -487,7 +543,10 @@ class StashedMessagesTest {
                     Behaviors.withStash(10, stash -> stash(lanes.computeIfAbsent(message, key -> stash), message));
             });
         };
+        Iterator<Boolean> waits = List.of(wasStashedBefore, false).iterator();
+        behavior = entity -> waits.next() ? until(stash -> withLanes.apply(entity)) : withLanes.apply(entity);
         send("first");
+        tell("go");
         tell("throw");
         tell("loaded");
 
@@ -565,6 +624,10 @@ class StashedMessagesTest {
             super(PersistenceId.ofUniqueId("gate"));
         }
 
+        Gate(BackoffSupervisorStrategy afterFailedWrite) {
+            super(PersistenceId.ofUniqueId("gate"), afterFailedWrite);
+        }
+
         @Override
         public Integer emptyState() {
             return 0;
@@ -575,6 +638,8 @@ class StashedMessagesTest {
             return (state, command) -> {
                 if (command.equals("give up")) {
                     return Effect().stop();
+                } else if (command.equals("fail a write")) {
+                    return Effect().persist(-1);
                 } else if (command.startsWith("open")) {
                     isOpen = true;
                     work.complete(command.equals("open"));

@@ -10,7 +10,9 @@ import io.murmuration.consensus.Leadership;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +29,8 @@ import scala.Product;
 final class AkkaStash {
 
     private static final Field RESTARTING = field(RestartSupervisor.class, "restartingInProgress");
-    private static final List<Field> RESTARTS =
-            List.of(field(RestartSupervisor.class, "restartCount"), field(RestartSupervisor.class, "deadline"));
+    private static final Field COUNT = field(RestartSupervisor.class, "restartCount");
+    private static final Field DEADLINE = field(RestartSupervisor.class, "deadline");
     private static final String HANDLING = "$HandlingCommands";
 
     private static final String PERSISTENCE = Behavior.class.getPackageName().replace("actor.typed", "persistence.");
@@ -150,17 +152,18 @@ final class AkkaStash {
     }
 
     /**
-     * Returns something that changes whenever a supervisor within a behavior restarts it. Without a
-     * limit for restarts, Akka's count stays at 1, and its deadline is new each time.
+     * Returns, for each supervisor within a behavior that has restarted it, something that changes
+     * at each restart. Without a limit for restarts, Akka's count stays at 1, and its deadline is
+     * new each time.
      */
-    static List<@Nullable Object> restartsOf(Behavior<?> behavior) {
-        List<@Nullable Object> marks = new ArrayList<>();
+    static Map<Object, List<@Nullable Object>> restartsOf(Behavior<?> behavior) {
+        Map<Object, List<@Nullable Object>> marks = new HashMap<>();
         try {
             for (Behavior<?> each = behavior;
                     each instanceof InterceptorImpl<?, ?> outer;
                     each = outer.nestedBehavior()) {
-                for (Field field : outer.interceptor() instanceof RestartSupervisor ? RESTARTS : List.<Field>of()) {
-                    marks.add(field.get(outer.interceptor()));
+                if (outer.interceptor() instanceof RestartSupervisor<?, ?> supervisor && COUNT.getInt(supervisor) > 0) {
+                    marks.put(supervisor, Arrays.asList(COUNT.get(supervisor), DEADLINE.get(supervisor)));
                 }
             }
         } catch (IllegalAccessException e) {
@@ -169,9 +172,9 @@ final class AkkaStash {
         return marks;
     }
 
-    /** Compares two results of {@link #restartsOf}, between which supervisors may come and go. */
-    static boolean hasRestarted(List<@Nullable Object> before, List<@Nullable Object> after) {
-        return after.stream().anyMatch(mark -> mark != null && !mark.equals(0) && !before.contains(mark));
+    /** Compares with an earlier result of {@link #restartsOf}. Supervisors may come and go. */
+    static boolean hasRestarted(Map<Object, List<@Nullable Object>> before, Behavior<?> behavior) {
+        return !before.entrySet().containsAll(restartsOf(behavior).entrySet());
     }
 
     private static boolean waits(Object interceptor) {

@@ -20,11 +20,13 @@ import io.murmuration.consensus.internal.client.ListenerCalls;
 import io.murmuration.security.text.ShownText;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,9 +149,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     /** See {@link StashedMessages#takes}, for the actor of this thread. */
-    static Consumer<Behavior<?>> unstashes(Object element, boolean waits) {
+    static Consumer<Behavior<?>> unstashes(Object element, Behavior<?> before) {
         return Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null
-                ? guard.stashed.takes(element, waits)
+                ? guard.stashed.takes(element, before)
                 : next -> {};
     }
 
@@ -319,7 +321,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
     }
 
     private Behavior<Object> pass(TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
-        Consumer<Behavior<?>> took = stashed == null ? null : stashed.takes(message, false);
+        Consumer<Behavior<?>> took = stashed == null
+                ? null
+                : stashed.takes(message, context.asScala().currentBehavior());
         Behavior<Object> next = Behavior.start(target.apply(context, message), context);
         if (took != null) {
             took.accept(next);
@@ -357,7 +361,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                 return Behaviors.same();
             }
             Behavior<Object> before = context.asScala().currentBehavior();
-            Object restarts = stored == null ? null : AkkaStash.restartsOf(before);
+            Map<Object, List<@Nullable Object>> restarts = stored == null ? null : AkkaStash.restartsOf(before);
             next = stored == null
                     ? apply(context, message, delivery.content().trace(), target)
                     : applyStored(context, message, stored, target);
@@ -369,7 +373,7 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
                     && held == null
                     && count < TURN
                     && run.region.nowNanos() - begunNanos < TURN_NANOS;
-            boolean wasRestarted = restarts != null && !restarts.equals(AkkaStash.restartsOf(before));
+            boolean wasRestarted = restarts != null && AkkaStash.hasRestarted(restarts, before);
             delivery = handled(wasRestarted ? RESTARTED : lossOf(next), goesOn);
         }
         return next;
@@ -404,10 +408,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         }
         Behavior<Object> before = context.asScala().currentBehavior();
         stashed = stashed == null ? new StashedMessages(run, before) : stashed;
-        Function<Behavior<?>, @Nullable CompletionStage<?>> end =
-                stashed.follow(own, message, context.asScala(), before);
+        Supplier<@Nullable CompletionStage<?>> end = stashed.follow(own, message, context.asScala(), before);
         Behavior<Object> next = apply(context, message, own.trace(), target);
-        CompletionStage<?> work = end.apply(next);
+        CompletionStage<?> work = end.get();
         if (work != null) {
             addConfirmation(work);
         } else if (stashed != null && stashed.isEmpty()) {

@@ -8,11 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,9 +95,10 @@ final class StashedMessages {
             others.addAll(stashes.elements());
         }
 
-        void took(Behavior<?> next) {
-            if (next != Behaviors.same()) {
-                stashes.follow(next);
+        void took(Behavior<?> now, boolean isAnother) {
+            // A behavior that stays the same may have made a stash, too.
+            if (isAnother || isInHand) {
+                stashes.follow(now);
             }
             if (isInHand) {
                 addCopies();
@@ -141,7 +143,7 @@ final class StashedMessages {
 
     private final SlotRun run;
     private final List<Waiting> all = new ArrayList<>();
-    private List<@Nullable Object> restarts;
+    private Map<Object, List<@Nullable Object>> restarts;
 
     /** The message that was handled between two of its deliveries. The next one confirms it. */
     private @Nullable Waiting unconfirmed;
@@ -158,20 +160,14 @@ final class StashedMessages {
     /**
      * Follows a message that the behavior gets next.
      *
-     * @return gets the resulting behavior, and gives the work that confirms the message; null
-     *     unless it was stashed
+     * @return afterwards gives the work that confirms the message; null unless it was stashed
      */
-    Function<Behavior<?>, @Nullable CompletionStage<?>> follow(
+    Supplier<@Nullable CompletionStage<?>> follow(
             Stored message, Object opened, ActorContext<?> actor, Behavior<?> before) {
         Waiting waiting = new Waiting(message, opened, new Stashes(actor, before));
         all.add(waiting);
-        return next -> {
+        return () -> {
             waiting.isNew = false;
-            if (next == Behaviors.same()) {
-                // A behavior that stays the same may have made a stash, too.
-                waiting.stashes.follow(before);
-                waiting.addCopies();
-            }
             if (waiting.parts.isEmpty()) {
                 all.remove(waiting);
                 return null;
@@ -213,14 +209,20 @@ final class StashedMessages {
     /**
      * The behavior gets a message, from its mailbox or from a stash.
      *
-     * @param waits whether that only goes into a stash within Akka
      * @return gets the resulting behavior
      */
-    Consumer<Behavior<?>> takes(Object element, boolean waits) {
+    Consumer<Behavior<?>> takes(Object element, Behavior<?> before) {
+        boolean waits = AkkaStash.wouldTake(before);
+        Map<Object, List<@Nullable Object>> marks = AkkaStash.restartsOf(before);
         List<Waiting> interrupted = all.stream().filter(each -> each.isInHand).toList();
         all.forEach(each -> each.takes(AkkaStash.commandOf(element), waits));
         return next -> {
-            all.forEach(each -> each.took(next));
+            Behavior<?> now = next == Behaviors.same() || Behavior.isUnhandled(next) ? before : next;
+            all.forEach(each -> each.took(now, now != before));
+            // The next element may replace the supervisor, with its count.
+            if (AkkaStash.hasRestarted(marks, before)) {
+                restarted();
+            }
             interrupted.forEach(Waiting::resume);
         };
     }
@@ -241,21 +243,28 @@ final class StashedMessages {
 
     /** The actor has returned from a message or a signal, and has this behavior now. */
     void returned(ActorContext<?> actor, Behavior<?> now) {
-        List<@Nullable Object> before = restarts;
-        restarts = AkkaStash.restartsOf(now);
-        if (AkkaStash.hasRestarted(before, restarts)) {
-            failMoved(RESTARTED);
-            all.forEach(each -> each.isInDoubt = true);
+        if (AkkaStash.hasRestarted(restarts, now)) {
+            restarted();
         }
+        restarts = AkkaStash.restartsOf(now);
         if (!AkkaStash.wouldTake(now)) {
             all.removeIf(each -> !each.isNew && (isLeftBehind(each, actor, now) || hasLeft(each, now)));
         }
     }
 
-    /** A stash outlives a restart if it was made outside of the supervisor, as by persistence. */
+    private void restarted() {
+        failMoved(RESTARTED);
+        all.forEach(each -> each.isInDoubt = true);
+    }
+
+    /**
+     * A persistent actor has its state and its stash again after a failed write. Another one may
+     * have the stash, but no reason to empty it.
+     */
     private static boolean isLeftBehind(Waiting waiting, ActorContext<?> actor, Behavior<?> now) {
-        boolean isGone =
-                waiting.isInDoubt && !new Stashes(actor, now).elements().containsAll(waiting.parts);
+        boolean isGone = waiting.isInDoubt
+                && !(AkkaStash.isPersistent(now)
+                        && new Stashes(actor, now).elements().containsAll(waiting.parts));
         waiting.isInDoubt = false;
         if (isGone) {
             fail(waiting.handled, RESTARTED);
