@@ -212,14 +212,21 @@ class OwnGroupsTest {
         }
     }
 
-    @Test
-    void theOnlyNodeThatRunsAGroupIsNotDecommissioned() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theOnlyNodeThatRunsAGroupIsNotDecommissioned(boolean othersAreAway) {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             Coordination only = cluster.node(3).coordination();
             cluster.await(only.run(Memo.REPLICATED).apply("kept"));
+            List<Node> away = othersAreAway ? cluster.nodes().subList(0, 2) : List.of();
+            away.forEach(cluster.faults()::leave);
+            cluster.time().advance(Duration.ofSeconds(5));
 
-            assertThatThrownBy(() -> cluster.await(only.decommission(Duration.ofSeconds(10))))
-                    .hasMessageContaining("run the group on another node first");
+            CompletionStage<Void> done = only.decommission(Duration.ofSeconds(20));
+            cluster.time().advance(Duration.ofSeconds(1));
+            cluster.faults().restart(away.toArray(Node[]::new));
+
+            assertThatThrownBy(() -> cluster.await(done)).hasMessageContaining("run the group on another node first");
         }
     }
 

@@ -105,7 +105,7 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
             LOG.warn(
                     "the loss of this log would go unnoticed until the next start: group={} reason={}",
                     group,
-                    full.getMessage());
+                    String.valueOf(full.getCause()));
         }
         return log;
     }

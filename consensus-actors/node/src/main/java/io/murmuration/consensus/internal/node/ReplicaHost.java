@@ -120,7 +120,10 @@ final class ReplicaHost {
     private boolean made;
 
     private final DecommissionRequests decommissionRequests;
-    private boolean decommissioning;
+
+    /** The requests to decommission this node that have not failed. */
+    private int decommissions;
+
     private @Nullable Runnable whenStopped;
     /** Whether the node hands its replicas over, and asks no group to add them. */
     private boolean leaving;
@@ -357,7 +360,7 @@ final class ReplicaHost {
         } else if (command instanceof ActorStopped ended) {
             onActorStopped(replicas.remove(GroupId.of(ended.group())));
         } else if (command instanceof Decommission.Request request) {
-            decommissioning = true;
+            decommissions++;
             CompletionStage<Void> done = request.done();
             done.whenComplete((nothing, failure) -> {
                 if (failure != null) {
@@ -370,7 +373,7 @@ final class ReplicaHost {
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
             observe(observe.figures());
         } else if (command instanceof ReplicaHostCommand.DecommissionFailed) {
-            decommissioning = false;
+            decommissions--;
         } else if (command instanceof ReplicaHostCommand.DecommissionEnded ended) {
             decommissionRequests.answer(ended);
         } else if (command instanceof HandOverTimedOut) {
@@ -446,7 +449,11 @@ final class ReplicaHost {
 
     /** A transient node parks its groups when it stops, and a lone one has no heir. */
     private boolean mayEndGroups(Decommission.Request request) {
-        boolean isAlone = located.keySet().stream().allMatch(each -> each == replicaId);
+        HostedReplica store = hosted(Coordination.STORE);
+        // Nodes that are away may return, and those that are joining are not in the store yet.
+        boolean isAlone = store != null
+                && store.addresses.size() == 1
+                && located.keySet().stream().allMatch(each -> each == replicaId);
         return request.lastMayGo() && (isAlone || settings.isTransient() || directory.isInHeap());
     }
 
@@ -518,7 +525,7 @@ final class ReplicaHost {
                 publish.accept(new CoordinationEvent.Joined(clusterId, each.replica));
             }
         } else if (event instanceof GroupEvent.Removed) {
-            if (!decommissioning && !leaving) {
+            if (!isDecommissioning() && !leaving) {
                 LOG.warn("replica was removed from its group, asks to join again: group={}", each.name);
             }
             each.out = isStore;
@@ -546,7 +553,7 @@ final class ReplicaHost {
                 backups.tell(new BackupActor.Published(event));
             }
             CoordinationEvent translated = each.translate(event);
-            if (translated != null && !((decommissioning || leaving) && event instanceof GroupEvent.Removed)) {
+            if (translated != null && !((isDecommissioning() || leaving) && event instanceof GroupEvent.Removed)) {
                 publish.accept(translated);
             }
         }
@@ -627,7 +634,7 @@ final class ReplicaHost {
     }
 
     boolean isDecommissioning() {
-        return decommissioning;
+        return decommissions > 0;
     }
 
     void setLeaving(boolean leaves) {
@@ -746,7 +753,7 @@ final class ReplicaHost {
     }
 
     private boolean mayAsk(HostedReplica each) {
-        return each.active && !decommissioning && !leaving && whenStopped == null;
+        return each.active && !isDecommissioning() && !leaving && whenStopped == null;
     }
 
     /** Asks groups to add this node's replicas, or to update their addresses. */

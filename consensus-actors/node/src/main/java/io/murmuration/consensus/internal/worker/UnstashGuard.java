@@ -64,9 +64,9 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
     public Behavior<Object> aroundReceive(
             TypedActorContext<Object> context, Object message, ReceiveTarget<Object> target) {
         if (leadership.isValid()) {
-            Consumer<Behavior<?>> took = EntityGuard.unstashes(message, AkkaStash.wouldTake(current));
+            Consumer<Behavior<?>> took = EntityGuard.unstashes(message, current);
             Behavior<Object> next = Behavior.start(target.apply(context, message), context);
-            took.accept(next == current ? Behaviors.same() : next);
+            took.accept(next);
             return note(next);
         }
         return drop(context.asJava().getSelf(), stash, stash.size() + 1);
@@ -124,7 +124,7 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
                         return drop(actor, stash, stash.size());
                     }
                     goesOn = false;
-                    Consumer<Behavior<?>> took = EntityGuard.unstashes(stash.head(), false);
+                    Consumer<Behavior<?>> took = EntityGuard.unstashes(stash.head(), Behaviors.same());
                     arguments[0] = method.invoke(stash, arguments);
                     took.accept(Behaviors.same());
                 }
