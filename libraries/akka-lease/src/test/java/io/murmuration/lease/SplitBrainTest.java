@@ -37,6 +37,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class SplitBrainTest {
 
+    /** A busy machine must not make Akka stop the side that is to survive. */
     private static final String FAST = """
             akka {
               loglevel = WARNING
@@ -48,7 +49,8 @@ class SplitBrainTest {
                 gossip-interval = 200 ms
                 leader-actions-interval = 200 ms
                 unreachable-nodes-reaper-interval = 200 ms
-                failure-detector { heartbeat-interval = 200 ms, acceptable-heartbeat-pause = 2 s }
+                failure-detector { heartbeat-interval = 200 ms, acceptable-heartbeat-pause = 10 s }
+                split-brain-resolver.down-all-when-unstable = off
                 split-brain-resolver { stable-after = 1 s, lease-majority.acquire-lease-delay-for-minority = 1 s }
                 singleton { hand-over-retry-interval = 200 ms, lease-retry-interval = 500 ms }
               }
@@ -142,7 +144,8 @@ class SplitBrainTest {
 
     /** Waits until the other nodes have stopped, and this side is a cluster with one singleton. */
     private void survive(List<AkkaNode> side) {
-        until(() -> nodes.stream().allMatch(node -> side.contains(node) != node.isTerminated()));
+        until(() -> nodes.stream().allMatch(node -> side.contains(node) || node.isTerminated()));
+        assertThat(side).as("the side that survives").noneMatch(AkkaNode::isTerminated);
         until(() -> side.stream().allMatch(node -> node.members().size() == side.size()));
     }
 

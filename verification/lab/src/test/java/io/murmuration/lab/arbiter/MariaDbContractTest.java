@@ -75,12 +75,13 @@ class MariaDbContractTest extends SqlContract {
             String version = null;
             String newest = "";
 
-            for (int revision = 1; revision <= 50; revision++) {
+            // About 16 fit. After a few more rounds, the newest one may have a page in each extent.
+            for (int revision = 1; revision <= 26; revision++) {
                 newest = save(backups, revision);
                 version = full.swap("r", version, bytes(newest)).orElseThrow();
             }
 
-            assertThat(full.list("")).contains(newest).hasSizeBetween(2, 35);
+            assertThat(full.list("")).contains(newest).hasSizeBetween(2, 22);
         }
     }
 
