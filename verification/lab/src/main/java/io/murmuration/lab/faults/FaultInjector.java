@@ -61,11 +61,13 @@ final class FaultInjector {
             timeline.pass(500);
             voters.start(victim);
             done("kill", begin);
+            // Right after the kill, the leader still shows the old process as a follower.
+            timeline.pass(Math.max(0, begin + everyMillis - 1_000 - timeline.nowMillis()));
             if (!clusterStatus.awaitWhole(60_000)) {
                 breaches.add(voters.name(victim) + " has not caught up 60 s after its restart at " + begin + " ms: "
                         + clusterStatus.standing());
             }
-            timeline.pass(Math.max(1_000, begin + everyMillis - timeline.nowMillis()));
+            timeline.pass(1_000);
         }
     }
 
