@@ -102,7 +102,7 @@ class BackupTest {
             Kv kv = cluster.node(3).coordination().kv();
             cluster.time().advance(Duration.ofSeconds(70));
             assertThat(cluster.await(kv.get("/_groups/memo")))
-                    .as("a group that nobody wants")
+                    .as("the key of a group that no node runs")
                     .isEmpty();
 
             cluster.node(runsFirst).coordination().run(Memo.REPLICATED);

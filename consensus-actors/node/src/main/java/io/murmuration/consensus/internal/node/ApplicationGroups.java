@@ -520,7 +520,7 @@ final class ApplicationGroups {
             if (!mayStart() || wanted.containsKey(name)) {
                 return;
             }
-            // A volume keeps a log that nobody wants, which would only take room in the store.
+            // A node with a volume uses room in the store only if another node runs the group.
             boolean isNeeded = host.isTransient() || called.getOrDefault(GroupId.of(name), false);
             if (!isNeeded || !busy.add(name)) {
                 parkIfUnused(name);

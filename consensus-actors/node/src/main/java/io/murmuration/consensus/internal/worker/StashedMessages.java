@@ -34,8 +34,8 @@ final class StashedMessages {
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedStage(true);
 
     /**
-     * What the behavior stashes while it has a message in hand may be a copy of that. Akka's own
-     * unstashing passes no guard, so each element that is new after it may be such a copy.
+     * A behavior may stash a copy of the message that it handles. Akka's own unstashing passes no
+     * guard, so each element that is new after it counts as such a copy.
      */
     private static final class Waiting {
         final Stored message;

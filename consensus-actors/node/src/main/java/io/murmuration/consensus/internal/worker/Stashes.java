@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import scala.runtime.BoxedUnit;
 
 /**
- * The stashes that the application fills in one actor. Akka tells nobody that a stash is created or
+ * The stashes that the application fills in one actor. Akka does not report that a stash is made or
  * used. But a behavior refers to its stash, so this follows the references, the nearest first.
  */
 final class Stashes {
