@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
@@ -92,6 +94,9 @@ public final class Copies {
             ? 0
             : 1;
 
+    private static final String OWN_FORMAT =
+            ". A class with @JsonValue or a serializer must keep each field that is not transient";
+
     /** So many levels of fields go into the hash of an element. */
     private static final int HASHED_LEVELS = 3;
 
@@ -122,7 +127,7 @@ public final class Copies {
      * @param properties null unless Jackson writes it field by field
      * @param needsEquals whether a copy that is not compared field by field must be equal
      * @param kinds the classes that the copy of a collection must have
-     * @param extras the fields that a collection declares outside the JDK, or a {@code @JsonValue}
+     * @param extras the fields that a collection or a class with a format of its own may lose
      */
     private record Shape(
             @Nullable List<Property> properties, boolean needsEquals, List<Class<?>> kinds, List<Property> extras) {}
@@ -171,11 +176,11 @@ public final class Copies {
             // The getters of a class such as BitSet do not show its fields.
             boolean isOpen = !isOfJdk(type) || Throwable.class.isAssignableFrom(type);
             boolean isBean = writer instanceof BeanSerializerBase;
-            return new Shape(
-                    isBean && isOpen ? propertiesOf(type, writer) : null,
-                    isBean || type.getMethod("equals", Object.class).getDeclaringClass() != Object.class,
-                    kindsOf(type),
-                    extrasOf(type));
+            if (isBean && isOpen) {
+                return new Shape(propertiesOf(type, writer), true, List.of(), List.of());
+            }
+            boolean hasEquals = type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+            return new Shape(null, isBean || hasEquals, kindsOf(type), extrasOf(type, hasEquals));
         } catch (JsonMappingException | NoSuchMethodException e) {
             // Only the serializer of its field can write it.
             return new Shape(null, false, List.of(), List.of());
@@ -210,13 +215,23 @@ public final class Copies {
         return mapper.getSerializationConfig().introspect(mapper.constructType(type));
     }
 
-    private List<Property> extrasOf(Class<?> type) {
+    /**
+     * A class whose format comes from a module is judged by its equals, if it has one. It belongs to
+     * a library, whose caches the application cannot mark as transient.
+     */
+    private List<Property> extrasOf(Class<?> type, boolean hasEquals) {
+        if (isOfJdk(type)) {
+            return List.of();
+        }
+        AnnotatedClass declared =
+                mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
+        boolean isCollection = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
         List<Property> extras = new ArrayList<>();
-        if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
-            for (AnnotatedField each : mapper.getSerializationConfig()
-                    .introspectClassAnnotations(type)
-                    .getClassInfo()
-                    .fields()) {
+        if (isCollection
+                || !hasEquals
+                || declared.hasAnnotation(JsonSerialize.class)
+                || describe(type).findJsonValueAccessor() != null) {
+            for (AnnotatedField each : declared.fields()) {
                 if (!isOfJdk(each.getDeclaringClass())
                         && !each.isTransient()
                         && !each.hasAnnotation(JsonIgnore.class)
@@ -224,9 +239,6 @@ public final class Copies {
                     extras.add(new Property(each.getName(), each));
                 }
             }
-        } else if (!isOfJdk(type)) {
-            Optional.ofNullable(describe(type).findJsonValueAccessor())
-                    .ifPresent(value -> extras.add(new Property(value.getName(), value)));
         }
         return extras;
     }
@@ -418,9 +430,13 @@ public final class Copies {
                         false);
             }
             Change change = ofValue(original, copy, shape);
-            return change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()
+            if (change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()) {
+                return change;
+            }
+            change = fields(original, copy, shape.extras());
+            return change == null || change.what().endsWith(OWN_FORMAT)
                     ? change
-                    : fields(original, copy, shape.extras());
+                    : new Change(change.path(), change.what() + OWN_FORMAT);
         }
 
         private @Nullable Change besideElements(Object original, Object copy, Shape shape) {

@@ -13,8 +13,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.LocalTime;
@@ -148,6 +150,56 @@ class CopiesTest {
         Labels {}
     }
 
+    static class Code {
+        final String text;
+        int value;
+        transient long cache = System.identityHashCode(this);
+
+        Code(String text) {
+            this.text = text;
+        }
+
+        Code with(int next) {
+            value = next;
+            return this;
+        }
+
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    static class AsValue extends Code {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        AsValue(String text) {
+            super(text);
+        }
+
+        @JsonValue
+        String text() {
+            return text;
+        }
+    }
+
+    @JsonSerialize(using = ToStringSerializer.class)
+    static final class EqualByText extends Code {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        EqualByText(String text) {
+            super(text);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof EqualByText code && code.text.equals(text);
+        }
+
+        @Override
+        public int hashCode() {
+            return text.hashCode();
+        }
+    }
+
     record Line(Map.Entry<String, Mutable> value) {}
 
     static class Hiding extends Mutable {
@@ -235,6 +287,8 @@ class CopiesTest {
                 Arguments.of(new Filter(Pattern.compile("spam", Pattern.CASE_INSENSITIVE)), "flags"),
                 Arguments.of(new Options(withDefault()), "defaults"),
                 Arguments.of(new Labels(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "declare it as"),
+                Arguments.of(new AsValue("tea").with(5), "not transient"),
+                Arguments.of(new EqualByText("tea").with(5), "not transient"),
                 Arguments.of(new Hiding().with("of the superclass"), "not equal"),
                 Arguments.of(new Open().with(5L), "with its class"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
@@ -287,6 +341,8 @@ class CopiesTest {
                 new Tags(Collections.newSetFromMap(new ConcurrentHashMap<>())),
                 new Open().with("text"),
                 new Labels(Set.of("a")),
+                new AsValue("tea"),
+                new EqualByText("tea"),
                 new Filter(Pattern.compile("(?i)spam")),
                 new Line(Map.entry("a", new Mutable())),
                 new Cart(new Lines()),
