@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * ends, or for a {@linkplain #killAfter time}. It gets the id of the program, and finds its
  * children. A mark in the environment finds those whose parent has ended, and a program whose id
  * has not been sent yet. Linux shows both in {@code /proc}, and macOS and BSD in their {@code ps}.
+ * A process may lose both its parent and the mark, so the shell also gets each id that is seen.
  * A system without a shell, such as Windows, runs {@link JavaWatchdog} instead.
  */
 final class Watchdog implements AutoCloseable {
@@ -51,6 +52,9 @@ final class Watchdog implements AutoCloseable {
      * A process is stopped before its children are listed, so that it starts no further one. A
      * whole generation is stopped at once, since each listing takes time. With -F, the grep of
      * BusyBox would read only the first variable.
+     *
+     * <p>An id may be reused while this process is paused, so it counts only with its start time. A
+     * timer is a subshell and would miss later ids, so it only passes a line to the part that kills.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
@@ -87,8 +91,21 @@ final class Watchdog implements AutoCloseable {
                 done
               fi
             }
+            started() {
+              if [ -r "$proc/self/stat" ]; then
+                while read -r row; do set -- ${row##*) }; done <"$proc/$1/stat" && echo "${20}"
+              else
+                ps -o lstart= -p "$1"
+              fi
+            }
+            seen() {
+              set | grep '^seen_[0-9]*=' | while IFS=_= read -r name pid rest; do
+                eval "at=\\$seen_$pid"
+                [ -n "$at" ] && [ "$at" = "$(started "$pid")" ] && echo "$pid"
+              done
+            }
             sweep() {
-              end $program $(marked)
+              end $program $(marked) $(seen)
               quiet=0 rounds=0
               while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
                 quiet=$((quiet + 1)) rounds=$((rounds + 1))
@@ -97,24 +114,37 @@ final class Watchdog implements AutoCloseable {
               done
             }
             sweep_after() {
-              sleep "$1" &
+              sleep "$1" >/dev/null &
               trap 'kill -9 "$!"; wait; exit' USR1
-              wait "$!" && trap '' USR1 && sweep
+              wait "$!" && echo sweep
             }
             call_off() {
               [ -n "$timer" ] && kill -s USR1 "$timer" && wait "$timer"
             }
-            read -r mark || exit 0
-            while read -r line seconds; do
-              case $line in
-                within) call_off; sweep_after "$seconds" & timer=$! ;;
-                ended) call_off; exit 0 ;;
-                stopped) program=; break ;;
-                *) program=$line ;;
-              esac
-            done
-            call_off
-            sweep
+            keep_time() {
+              while read -r line value; do
+                case $line in
+                  within) call_off; sweep_after "$value" & timer=$! ;;
+                  ended | stopped) echo "$line"; break ;;
+                  *) echo "$line $value" ;;
+                esac
+              done
+              call_off
+            }
+            guard() {
+              while read -r line id; do
+                case $line in
+                  seen) eval "seen_$id=\\$(started $id)" ;;
+                  gone) unset "seen_$id" ;;
+                  sweep) sweep ;;
+                  ended) return ;;
+                  stopped) program=; break ;;
+                  *) program=$line ;;
+                esac
+              done
+              sweep
+            }
+            read -r mark && keep_time | guard
             """;
 
     private final String mark = UUID.randomUUID().toString();
@@ -128,6 +158,9 @@ final class Watchdog implements AutoCloseable {
 
     /** The program, and its children as last seen. Nothing else links those of other users. */
     private final Set<ProcessHandle> family = ConcurrentHashMap.newKeySet();
+
+    /** The family as the shell knows it. */
+    private Set<ProcessHandle> sent = Set.of();
 
     /** Those of the family that this user may not kill, as under sudo. */
     private final Set<ProcessHandle> foreign = ConcurrentHashMap.newKeySet();
@@ -168,11 +201,7 @@ final class Watchdog implements AutoCloseable {
 
     /** Has the guard kill all after this time, unless this is called again before. */
     void killAfter(Duration time) {
-        try {
-            write(WITHIN + " " + BigDecimal.valueOf(Math.max(0, time.toMillis()), 3));
-        } catch (IOException gone) {
-            // It has killed all, or was killed.
-        }
+        tell(WITHIN + " " + BigDecimal.valueOf(Math.max(0, time.toMillis()), 3));
     }
 
     /** Starts the one program that it guards. */
@@ -193,10 +222,21 @@ final class Watchdog implements AutoCloseable {
     /** Sends a SIGTERM or a SIGKILL to the program and its child processes. */
     void stop(boolean kill) {
         isStopping = true;
-        List.copyOf(family).forEach(each -> each.descendants().forEach(family::add));
+        follow();
         family.forEach(kill ? this::kill : ProcessHandle::destroy);
         if (kill) {
             killRest();
+        }
+    }
+
+    private synchronized void follow() {
+        JavaWatchdog.follow(family);
+        // A guard without a shell looks for itself.
+        if (witness != null) {
+            Set<ProcessHandle> now = Set.copyOf(family);
+            sent.stream().filter(each -> !now.contains(each)).forEach(each -> tell("gone " + each.pid()));
+            now.stream().filter(each -> !sent.contains(each)).forEach(each -> tell("seen " + each.pid()));
+            sent = now;
         }
     }
 
@@ -232,7 +272,7 @@ final class Watchdog implements AutoCloseable {
      */
     int waitFor(Process program) throws InterruptedException {
         while (!program.waitFor(FOLLOW_MILLIS, TimeUnit.MILLISECONDS)) {
-            JavaWatchdog.follow(family);
+            follow();
         }
         int exitCode = program.exitValue();
         if (isStopping || isOfSignal(exitCode) || isOfSignal(endWitness())) {
@@ -282,6 +322,7 @@ final class Watchdog implements AutoCloseable {
             if (swept.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                 return;
             }
+            follow();
         }
     }
 
@@ -296,6 +337,14 @@ final class Watchdog implements AutoCloseable {
         swept.countDown();
     }
 
+    private void tell(String line) {
+        try {
+            write(line);
+        } catch (IOException gone) {
+            // The guard has killed all, or was killed.
+        }
+    }
+
     private void write(String line) throws IOException {
         OutputStream input = guard.getOutputStream();
         input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
@@ -306,10 +355,6 @@ final class Watchdog implements AutoCloseable {
     @Override
     public void close() {
         endWitness();
-        try {
-            write("ended");
-        } catch (IOException gone) {
-            // The guard was killed. There is nothing left for it to do.
-        }
+        tell("ended");
     }
 }

@@ -96,6 +96,27 @@ class WatchdogTest {
         assertKilledWith(holder, printedBy(holder));
     }
 
+    /** The timer is older than the orphan, as when a command is paused between two renewals. */
+    @ParameterizedTest
+    @CsvSource({"/bin/sh, /proc", "/bin/sh, /none", "/bin/bash, /proc"})
+    @Tag("slow")
+    void theGuardKillsAnOrphanWithoutTheMarkThatTheCommandHasSeen(String shell, String proc) throws Exception {
+        try (Watchdog watchdog = Watchdog.start(shell, proc)) {
+            Process program =
+                    watchdog.run(new ProcessBuilder("sh", "-c", "read go; env -i sleep 600 & echo $!; sleep 4"));
+            watchdog.killAfter(Duration.ofSeconds(8));
+            program.getOutputStream().close();
+            ProcessHandle orphan = printedBy(program);
+            try {
+                watchdog.waitFor(program);
+
+                orphan.onExit().get(30, TimeUnit.SECONDS);
+            } finally {
+                orphan.destroyForcibly();
+            }
+        }
+    }
+
     @Test
     void soIsOneWhoseFirstThreadHasEnded(@TempDir Path folder) throws Exception {
         Assumptions.assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "it needs Python");
