@@ -12,12 +12,17 @@ import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -330,8 +335,42 @@ class TransientGroupsTest {
         }
     }
 
+    /** The last instance stores its final backup, cannot close the record, and returns. */
+    private Instance afterStopWithoutRecord(Platform platform, Instance last) throws IOException {
+        platform.stop(
+                platform.running.stream().filter(each -> !each.equals(last)).toList());
+        platform.pass(A_WHILE);
+        Path record;
+        try (Stream<Path> files = Files.list(folder)) {
+            record = files.filter(each -> each.toString().endsWith("record@record"))
+                    .findAny()
+                    .orElseThrow();
+        }
+        Path away = Files.move(record, folder.resolve("away"));
+        platform.stop(List.of(last));
+        Files.move(away, record);
+        try (NodeDirectory directory = last.disk.afterCrash().open()) {
+            assertThat(directory.note().kind()).isEqualTo(GenerationNote.Kind.SEALED);
+        }
+        Instance next = platform.restart(last);
+        platform.await(next.joined);
+        platform.pass(A_WHILE.multipliedBy(10));
+        return next;
+    }
+
     @Test
-    void theNextClusterReportsALossIfVotersOfAGroupHaveVanished() {
+    void aSealedReplicaThatHasAllOfItsGroupReportsNoLoss() throws IOException {
+        try (Platform platform = platform()) {
+            Instance next = afterStopWithoutRecord(platform, startAndWrite(platform));
+
+            assertThat(read(platform, next)).isEqualTo("kept");
+            assertThat(ArbiterTest.status(next).loss()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theNextClusterReportsALossIfVotersOfAGroupHaveVanished(boolean isClosed) throws IOException {
         try (Platform platform = platform()) {
             Instance first = startAndWrite(platform);
             platform.start(2);
@@ -345,9 +384,10 @@ class TransientGroupsTest {
             platform.crash(spares);
             platform.pass(A_WHILE.multipliedBy(6));
 
-            Instance next = afterStopOfAll(platform);
+            Instance next = isClosed ? afterStopOfAll(platform) : afterStopWithoutRecord(platform, first);
 
-            assertThat(ArbiterTest.status(next).loss()).contains("groups memo");
+            assertThat(ArbiterTest.status(next).loss())
+                    .contains(isClosed ? "the backup" : "the replica", "groups memo");
         }
     }
 

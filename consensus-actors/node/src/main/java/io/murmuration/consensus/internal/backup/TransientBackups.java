@@ -119,17 +119,13 @@ public final class TransientBackups {
                 boolean isFinal = (record == null || clusters().follows(saved.cluster(), record.cluster()))
                         ? there.contains(BackupNames.mark(each.name()))
                         : record.isWhole() && saved.equals(recorded);
-                List<String> outdated = summary.groups().stream()
-                        .map(Backup.Group::name)
-                        .filter(summary.head().missing()::contains)
-                        .toList();
                 return Optional.of(new Best(
                         saved,
                         isFinal,
                         summary.head().taken(),
                         summary.bytes(),
                         summary.head().missing(),
-                        outdated));
+                        BackupReader.outdatedIn(summary)));
             }
         }
         return Optional.empty();

@@ -10,6 +10,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.BackupReader;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
@@ -176,13 +177,16 @@ final class TransientStorage {
         GenerationNote before = directory.note();
         directory.nextNote(claim.note());
         try {
+            LatestBackup backup = groupsOfBackup();
             ClusterRecovery.Recovered done = ClusterRecovery.recover(
-                            directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()), groupsOfBackup())
+                            directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()), backup)
                     .recovered();
             deleteOldAside();
             GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
             if (kind == GenerationNote.Kind.SEALED) {
-                return new Built(null, "", wallMicros);
+                // The replica was sealed after the final backup, which alone says what is current.
+                List<String> outdated = backup == null ? done.groups() : BackupReader.outdatedIn(backup.summary());
+                return new Built(null, lossOfGroups("the replica of " + self.node(), outdated), wallMicros);
             }
             String loss = kind == GenerationNote.Kind.RESTORED
                     ? "what an admin has restored or recovered on " + self.node()
@@ -299,10 +303,7 @@ final class TransientStorage {
             return "an empty store, as the former cluster has left no backup";
         } else if (origin.isFinal()) {
             LOG.info("cluster founded from a final backup: file={}", origin.backup());
-            return outdated.isEmpty()
-                    ? ""
-                    : "the backup " + origin.backup() + ", which has all of the store, but may be behind in the groups "
-                            + String.join(", ", outdated);
+            return lossOfGroups("the backup " + origin.backup(), outdated);
         }
         Instant now = Instant.ofEpochMilli(origin.startMicros() / 1_000);
         LOG.warn(
@@ -311,6 +312,13 @@ final class TransientStorage {
                 used.map(each -> Duration.between(each.taken(), now).toSeconds() + " s")
                         .orElse("unknown"));
         return "the backup " + origin.backup();
+    }
+
+    private static String lossOfGroups(String origin, List<String> outdated) {
+        return outdated.isEmpty()
+                ? ""
+                : origin + ", which has all of the store, but may be behind in the groups "
+                        + String.join(", ", outdated);
     }
 
     /** Stores the last backup of this node. Returns null if that has failed. */
