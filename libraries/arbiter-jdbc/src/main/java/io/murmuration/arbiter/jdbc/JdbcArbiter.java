@@ -133,7 +133,13 @@ final class JdbcArbiter implements Arbiter {
     /** Writes one file. In a full database it makes room, and goes on with the same row. */
     private final class Upload {
 
-        private final String id = UUID.randomUUID().toString();
+        /**
+         * Ids ascend, so that InnoDB appends each file. It would otherwise mix their pages, and
+         * deleting old files would free no whole extent, without which it writes nothing.
+         */
+        private final String id =
+                new UUID(System.currentTimeMillis(), UUID.randomUUID().getLeastSignificantBits()).toString();
+
         private final Session session;
         private final String file;
         private final Content content;

@@ -74,14 +74,18 @@ class MariaDbContractTest extends SqlContract {
             TransientBackups backups = new TransientBackups(full, "shop", 100);
             String version = null;
             String newest = "";
+            int most = 0;
 
-            // About 16 fit. After a few more rounds, the newest one may have a page in each extent.
-            for (int revision = 1; revision <= 26; revision++) {
+            for (int revision = 1; revision <= 80; revision++) {
                 newest = save(backups, revision);
                 version = full.swap("r", version, bytes(newest)).orElseThrow();
+                most = Math.max(most, full.list("").size());
             }
 
-            assertThat(full.list("")).contains(newest).hasSizeBetween(2, 22);
+            assertThat(full.list("")).contains(newest).hasSizeBetween(2, 35);
+            assertThat(most)
+                    .as("backups that fit while their pages are not mixed")
+                    .isGreaterThanOrEqualTo(19);
         }
     }
 
