@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.net.URL;
+import java.nio.ByteBuffer;
 import java.time.temporal.Temporal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -50,10 +52,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import scala.math.ScalaNumber;
 
 /**
  * Compares an object with the copy that Jackson has read from its bytes, in the fields that Jackson
@@ -160,7 +164,14 @@ public final class Copies {
 
     /** Returns the first field that has changed, and what to do about it. It shows no values. */
     public Optional<String> change(Object original, Object copy) {
-        return Optional.ofNullable(new Walk().compare(original, copy))
+        Change found;
+        try {
+            found = new Walk().compare(original, copy);
+        } catch (StackOverflowError e) {
+            // A flat format can hide a long chain of objects, and Akka would end the process.
+            return Optional.of(original.getClass().getName() + " is nested too deeply to be checked: use a list");
+        }
+        return Optional.ofNullable(found)
                 .map(change ->
                         original.getClass().getName() + change.path() + " would come back changed: " + change.what());
     }
@@ -180,14 +191,14 @@ public final class Copies {
                 return new Shape(propertiesOf(type, writer), true, List.of(), List.of());
             }
             boolean hasEquals = type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-            return new Shape(null, isBean || hasEquals, kindsOf(type), extrasOf(type, hasEquals));
+            return new Shape(null, isBean || hasEquals || type.isArray(), kindsOf(type), extrasOf(type, hasEquals));
         } catch (JsonMappingException | NoSuchMethodException e) {
             // Only the serializer of its field can write it.
             return new Shape(null, false, List.of(), List.of());
         }
     }
 
-    /** Leaves out getters without a field, which may return anything. */
+    /** Leaves out getters that are never read back, which may return anything. */
     private List<Property> propertiesOf(Class<?> type, JsonSerializer<?> writer) {
         Set<String> written = new HashSet<>();
         writer.properties().forEachRemaining(each -> written.add(each.getName()));
@@ -196,7 +207,7 @@ public final class Copies {
         for (BeanPropertyDefinition each : bean.findProperties()) {
             AnnotatedMember member = each.hasField() ? each.getField() : each.getGetter();
             List<Field> fields = fieldsOf(type, each.getInternalName());
-            if (member != null && written.contains(each.getName()) && !fields.isEmpty()) {
+            if (member != null && written.contains(each.getName()) && (!fields.isEmpty() || each.couldDeserialize())) {
                 properties.add(new Property(each.getInternalName(), member));
                 // Jackson writes no field that a subclass hides.
                 fields.stream()
@@ -216,8 +227,8 @@ public final class Copies {
     }
 
     /**
-     * A class whose format comes from a module is judged by its equals, if it has one. It belongs to
-     * a library, whose caches the application cannot mark as transient.
+     * A class whose format comes from a module is judged by its equals, if it has one. It may belong
+     * to a library, whose caches the application cannot mark as transient.
      */
     private List<Property> extrasOf(Class<?> type, boolean hasEquals) {
         if (isOfJdk(type)) {
@@ -226,21 +237,28 @@ public final class Copies {
         AnnotatedClass declared =
                 mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
         boolean isCollection = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
+        boolean isNumber = Number.class.isAssignableFrom(type) && !ScalaNumber.class.isAssignableFrom(type);
+        AnnotatedMember value = isCollection ? null : describe(type).findJsonValueAccessor();
         List<Property> extras = new ArrayList<>();
-        if (isCollection
-                || !hasEquals
-                || declared.hasAnnotation(JsonSerialize.class)
-                || describe(type).findJsonValueAccessor() != null) {
+        if (isCollection || isNumber || !hasEquals || value != null || declared.hasAnnotation(JsonSerialize.class)) {
             for (AnnotatedField each : declared.fields()) {
-                if (!isOfJdk(each.getDeclaringClass())
-                        && !each.isTransient()
-                        && !each.hasAnnotation(JsonIgnore.class)
-                        && each.getAnnotated().trySetAccessible()) {
+                if (isData(each) && each.getAnnotated().trySetAccessible()) {
                     extras.add(new Property(each.getName(), each));
                 }
             }
         }
+        if (value != null && extras.size() < declared.getFieldCount()) {
+            // It may come from a field that is left out.
+            extras.add(new Property(value.getName(), value));
+        }
         return extras;
+    }
+
+    private static boolean isData(AnnotatedField field) {
+        return !isOfJdk(field.getDeclaringClass())
+                && !field.isTransient()
+                && !field.hasAnnotation(JsonIgnore.class)
+                && !field.getRawType().getPackageName().equals(Lock.class.getPackageName());
     }
 
     private static boolean isOfJdk(Class<?> type) {
@@ -363,10 +381,26 @@ public final class Copies {
         return null;
     }
 
+    /** The equals of a URL asks a name server, and that of a Date ignores its class. */
+    private static boolean isEqual(Object original, Object copy) {
+        boolean isAlike = original.getClass() == copy.getClass();
+        return original instanceof URL
+                ? isAlike
+                : Objects.deepEquals(original, copy) && (isAlike || !(original instanceof Date));
+    }
+
+    /** Returns whether it is of a class of the JDK whose text can stand for a missing equals. */
+    private static boolean showsValue(Object value) {
+        return isOfJdk(value.getClass())
+                && (value instanceof CharSequence
+                        || value.getClass().getPackageName().equals(AtomicReference.class.getPackageName()));
+    }
+
     private static @Nullable Change ofValue(Object original, Object copy, Shape shape) {
         boolean isAlike = original.getClass() == copy.getClass();
-        // The equals of a URL asks a name server.
-        if (original instanceof URL ? isAlike : Objects.deepEquals(original, copy)) {
+        if (original instanceof ByteBuffer buffer && buffer.position() > 0) {
+            return Change.of("the position of a ByteBuffer is not stored; use an array of bytes");
+        } else if (isEqual(original, copy)) {
             return null;
         } else if (original instanceof JsonNode tree && copy instanceof JsonNode read && tree.equals(LEAVES, read)) {
             return null;
@@ -378,6 +412,7 @@ public final class Copies {
             return ofClass(original, copy, "declare the field, element or key with its class");
         }
         return shape.needsEquals()
+                        || (showsValue(original) && !original.toString().equals(copy.toString()))
                 ? Change.of("the " + original.getClass().getName() + " that is read is not equal to it; give it a"
                         + " format that keeps all of it")
                 : null;
@@ -433,6 +468,8 @@ public final class Copies {
             if (change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()) {
                 return change;
             }
+            // A field that caches the hash is then the same in both.
+            int unused = Objects.hash(original, copy);
             change = fields(original, copy, shape.extras());
             return change == null || change.what().endsWith(OWN_FORMAT)
                     ? change

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.time.DayOfWeek;
 import java.time.LocalTime;
 import java.time.ZonedDateTime;
@@ -28,6 +29,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -47,10 +49,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -200,6 +205,80 @@ class CopiesTest {
         }
     }
 
+    static final class Boxed {
+        @JsonValue
+        final String text;
+
+        final ReentrantLock lock = new ReentrantLock();
+        Object value;
+        int hash;
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Boxed(String text) {
+            this.text = text;
+            value = switch (text) {
+                case "bytes" -> new byte[0];
+                case "count" -> new AtomicLong();
+                case "chain" ->
+                    Stream.iterate(new Any(""), Any::new)
+                            .skip(200_000)
+                            .findFirst()
+                            .orElseThrow();
+                default -> new StringBuilder();
+            };
+        }
+
+        Boxed with(Object next) {
+            value = next;
+            hash = hashCode();
+            return this;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Boxed boxed && boxed.text.equals(text);
+        }
+
+        @Override
+        public int hashCode() {
+            hash = text.hashCode();
+            return hash;
+        }
+    }
+
+    static class Behind {
+        final transient Object hidden;
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Behind(Object hidden) {
+            this.hidden = hidden;
+        }
+
+        @JsonValue
+        Object value() {
+            return hidden;
+        }
+    }
+
+    static class Accessors {
+        transient Object hidden;
+
+        @JsonProperty
+        Object getValue() {
+            return hidden;
+        }
+
+        @JsonProperty
+        Accessors setValue(Object next) {
+            hidden = next;
+            return this;
+        }
+    }
+
+    record Buffered(ByteBuffer value) {}
+
+    record Dated(Date value) {}
+
     record Line(Map.Entry<String, Mutable> value) {}
 
     static class Hiding extends Mutable {
@@ -289,6 +368,13 @@ class CopiesTest {
                 Arguments.of(new Labels(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "declare it as"),
                 Arguments.of(new AsValue("tea").with(5), "not transient"),
                 Arguments.of(new EqualByText("tea").with(5), "not transient"),
+                Arguments.of(new Boxed("bytes").with(new byte[1]), "not equal"),
+                Arguments.of(new Boxed("count").with(new AtomicLong(5)), "not equal"),
+                Arguments.of(new Boxed("text").with(new StringBuilder("tea")), "not equal"),
+                Arguments.of(new Behind(5L), "with its class"),
+                Arguments.of(new Accessors().setValue(5L), "with its class"),
+                Arguments.of(new Buffered(ByteBuffer.allocate(8).putInt(1)), "position"),
+                Arguments.of(new Dated(java.sql.Date.valueOf("2027-01-01")), "with its class"),
                 Arguments.of(new Hiding().with("of the superclass"), "not equal"),
                 Arguments.of(new Open().with(5L), "with its class"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
@@ -321,6 +407,15 @@ class CopiesTest {
                 .hasMessageContaining(remedy);
     }
 
+    @Test
+    void aChainThatIsTooLongForTheStackIsRefused() {
+        Boxed state = new Boxed("chain");
+
+        assertThatThrownBy(() -> json(state).write(state))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("too deeply");
+    }
+
     static Stream<Object> kept() {
         return Stream.of(
                 new Plain(TWO),
@@ -342,6 +437,8 @@ class CopiesTest {
                 new Open().with("text"),
                 new Labels(Set.of("a")),
                 new AsValue("tea"),
+                new Boxed("count").with(new AtomicLong()),
+                new Accessors().setValue("tea"),
                 new EqualByText("tea"),
                 new Filter(Pattern.compile("(?i)spam")),
                 new Line(Map.entry("a", new Mutable())),
