@@ -3,8 +3,12 @@ package io.murmuration.agent.cli;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,10 +80,18 @@ final class JavaWatchdog {
     /** Only memory links a process to the program once its parent has ended. */
     static void follow(Set<ProcessHandle> family) {
         family.removeIf(each -> !each.isAlive());
-        for (ProcessHandle each : List.copyOf(family)) {
-            if (each.parent().filter(family::contains).isEmpty()) {
-                each.descendants().forEach(family::add);
-            }
+        // Each call of descendants() would read all processes of the machine.
+        Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
+        ProcessHandle.allProcesses()
+                .filter(each -> !family.contains(each))
+                .forEach(each -> each.parent()
+                        .ifPresent(parent -> children.computeIfAbsent(parent, any -> new ArrayList<>())
+                                .add(each)));
+        ArrayDeque<ProcessHandle> open = new ArrayDeque<>(family);
+        while (!open.isEmpty()) {
+            children.getOrDefault(open.remove(), List.of()).stream()
+                    .filter(family::add)
+                    .forEach(open::add);
         }
     }
 

@@ -131,7 +131,7 @@ final class ProgramLease implements AutoCloseable {
         Watchdog program = running;
         if (program != null) {
             long now = System.nanoTime();
-            long left = confirmedNanos + ttlNanos / 20 * 19 - now;
+            long left = confirmedNanos + ttlNanos / 10 * 9 - now;
             Long limit = limitNanos;
             program.killAfter(Duration.ofNanos(limit == null ? left : Math.min(left, limit - now)));
         }
@@ -197,7 +197,7 @@ final class ProgramLease implements AutoCloseable {
      * four fifths of that time, with SIGKILL after nine tenths.
      */
     void limit(Duration hold) {
-        limitNanos = System.nanoTime() + hold.toNanos() / 20 * 19;
+        limitNanos = System.nanoTime() + hold.toNanos() / 10 * 9;
         every(hold.toMillis() * 8 / 10, () -> lose(false));
         every(hold.toMillis() * 9 / 10, () -> lose(true));
     }

@@ -40,6 +40,9 @@ final class Watchdog implements AutoCloseable {
     private static final long LOOK_MILLIS = 20;
     private static final long FOLLOW_MILLIS = 500;
 
+    /** A pipe keeps 512 bytes together. The line of a timer could split a longer one. */
+    private static final int IDS_PER_LINE = 50;
+
     /** The exit code after a signal is its number above this one. */
     private static final int SIGNALS_FROM = 128;
 
@@ -58,6 +61,7 @@ final class Watchdog implements AutoCloseable {
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
+            export LC_ALL=C
             proc=$1 program= line= timer=
             children() {
               if [ -r "$proc/self/status" ]; then
@@ -91,21 +95,23 @@ final class Watchdog implements AutoCloseable {
                 done
               fi
             }
-            started() {
+            starts() {
               if [ -r "$proc/self/stat" ]; then
-                while read -r row; do set -- ${row##*) }; done <"$proc/$1/stat" && echo "${20}"
+                (cd "$proc" && cat $(printf '%s/stat ' "$@")) | sed 's/ (.*)//' | cut -d ' ' -f 1,21
               else
-                ps -o lstart= -p "$1"
-              fi
+                ps -o pid= -o lstart= -p "$(echo "$*" | tr ' ' ,)" | sed 's/^ *//'
+              fi | tr -cs '0-9A-Za-z\\n' _ | grep '^[0-9][0-9]*_'
             }
             seen() {
-              set | grep '^seen_[0-9]*=' | while IFS=_= read -r name pid rest; do
-                eval "at=\\$seen_$pid"
-                [ -n "$at" ] && [ "$at" = "$(started "$pid")" ] && echo "$pid"
+              for each in $(starts $(set | sed -n 's/^seen_\\([0-9]*\\)=.*/\\1/p')); do
+                eval "at=\\$seen_${each%%_*}"
+                [ "$at" = "$each" ] && echo "${each%%_*}"
               done
             }
             sweep() {
-              end $program $(marked) $(seen)
+              known="$program $(seen)"
+              kill -s STOP $known
+              end $known $(marked)
               quiet=0 rounds=0
               while [ "$quiet" -lt 3 ] && [ "$rounds" -lt 100 ]; do
                 quiet=$((quiet + 1)) rounds=$((rounds + 1))
@@ -134,7 +140,7 @@ final class Watchdog implements AutoCloseable {
             guard() {
               while read -r line id; do
                 case $line in
-                  seen) eval "seen_$id=\\$(started $id)" ;;
+                  seen) for each in $(starts $id); do eval "seen_${each%%_*}=$each"; done ;;
                   gone) unset "seen_$id" ;;
                   sweep) sweep ;;
                   ended) return ;;
@@ -235,7 +241,13 @@ final class Watchdog implements AutoCloseable {
         if (witness != null) {
             Set<ProcessHandle> now = Set.copyOf(family);
             sent.stream().filter(each -> !now.contains(each)).forEach(each -> tell("gone " + each.pid()));
-            now.stream().filter(each -> !sent.contains(each)).forEach(each -> tell("seen " + each.pid()));
+            List<String> added = now.stream()
+                    .filter(each -> !sent.contains(each))
+                    .map(each -> Long.toString(each.pid()))
+                    .toList();
+            for (int from = 0; from < added.size(); from += IDS_PER_LINE) {
+                tell("seen " + String.join(" ", added.subList(from, Math.min(added.size(), from + IDS_PER_LINE))));
+            }
             sent = now;
         }
     }

@@ -3,10 +3,14 @@ package io.murmuration.agent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +118,30 @@ class WatchdogTest {
             } finally {
                 orphan.destroyForcibly();
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aLookAtAThousandOrphansTakesNoLongerThanSomeListsOfAllProcesses() throws Exception {
+        String script = "for each in $(seq 1000); do sleep 600 >/dev/null & echo $!; done";
+        Set<ProcessHandle> family = new HashSet<>();
+        try {
+            new ProcessBuilder("sh", "-c", script)
+                    .start()
+                    .inputReader()
+                    .lines()
+                    .forEach(id -> ProcessHandle.of(Long.parseLong(id)).ifPresent(family::add));
+            ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+            long began = threads.getCurrentThreadCpuTime();
+            assertThat(ProcessHandle.allProcesses().count()).isGreaterThan(1_000);
+            long listed = threads.getCurrentThreadCpuTime();
+
+            JavaWatchdog.follow(family);
+
+            assertThat(threads.getCurrentThreadCpuTime() - listed).isLessThan(50 * (listed - began));
+        } finally {
+            family.forEach(ProcessHandle::destroyForcibly);
         }
     }
 
