@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.typed.BackoffSupervisorStrategy;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -391,6 +392,48 @@ class StashedMessagesTest {
         return Behaviors.supervise(Behaviors.<String>receiveMessage(
                         message -> !work.complete(true) && handled.add(message) ? supervisedAnew() : fail()))
                 .onFailure(SupervisorStrategy.restart());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void itComesAgainIfItFailsUnderASupervisorThatEndsWithTheUnstashing(boolean alsoResumes) {
+        Behavior<String> failsOnce =
+                Behaviors.receiveMessage(message -> work.complete(true) ? fail() : Behaviors.stopped());
+        Behavior<String> loading = Behaviors.withStash(
+                10,
+                stash -> Behaviors.receiveMessage(message -> message.equals("go")
+                        ? Behaviors.supervise(Guards.unstashAll(stash, failsOnce))
+                                .onFailure(SupervisorStrategy.restart().withLimit(3, Duration.ofMinutes(1)))
+                        : stash(stash, message)));
+        Behavior<String> first = alsoResumes
+                ? Behaviors.supervise(loading).onFailure(ArithmeticException.class, SupervisorStrategy.resume())
+                : loading;
+        behavior = entity -> work.isDone() ? ready(entity) : first;
+        send("first");
+        tell("plain");
+        tell("go");
+
+        assertThat(handled).containsExactly("first");
+    }
+
+    @Test
+    void itComesAgainAfterARestartAtASignalThatReplacesTheSupervisor() {
+        behavior = entity -> Behaviors.supervise(Behaviors.<String>setup(context -> !work.complete(true)
+                        ? supervisedAnew()
+                        : Behaviors.withStash(
+                                10,
+                                stash -> Behaviors.receive(String.class)
+                                        .onAnyMessage(message -> {
+                                            context.watch(context.spawnAnonymous(
+                                                    Behaviors.setup(child -> Behaviors.stopped())));
+                                            return stash(stash, message);
+                                        })
+                                        .onSignal(Terminated.class, signal -> fail())
+                                        .build())))
+                .onFailure(SupervisorStrategy.restart());
+        send("first");
+
+        assertThat(handled).containsExactly("first");
     }
 
     @Test

@@ -162,6 +162,13 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
         }
     }
 
+    /** The actor of this thread has thrown at an element of a stash. */
+    static void unstashingFailed(Throwable why) {
+        if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stashed != null) {
+            guard.stashed.failInHand(Packing.describe(why));
+        }
+    }
+
     /** The persistent actor of this thread drops its command, as its stash is full. */
     static void overflows(Throwable why) {
         if (Origin.CURRENT.get() instanceof EntityGuard guard && guard.stored != null) {
@@ -455,7 +462,9 @@ final class EntityGuard extends BehaviorInterceptor<Object, Object> implements L
             } else if (signal instanceof PostStop) {
                 failStashed("its entity has stopped with it in a stash, or within an unstashAll without Guards");
             }
+            Consumer<Behavior<?>> took = unstashes(signal, context.asScala().currentBehavior());
             Behavior<Object> next = Behavior.start(target.apply(context, signal), context);
+            took.accept(next);
             return signal instanceof PostStop ? next : resume(context, checkStashed(context, next));
         } catch (Throwable e) {
             return failed(e);

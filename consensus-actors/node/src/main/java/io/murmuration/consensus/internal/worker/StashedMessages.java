@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -168,7 +169,7 @@ final class StashedMessages {
         all.add(waiting);
         return () -> {
             waiting.isNew = false;
-            if (waiting.parts.isEmpty()) {
+            if (waiting.parts.isEmpty() && !waiting.handled.isCompletedExceptionally()) {
                 all.remove(waiting);
                 return null;
             }
@@ -287,15 +288,23 @@ final class StashedMessages {
 
     /** Lets those come again that the behavior may have handled before it failed. */
     void failMoved(String why) {
-        List<Waiting> moved = all.stream().filter(Waiting::hasMoved).toList();
-        moved.forEach(each -> fail(each.handled, why));
-        all.removeAll(moved);
+        failEach(Waiting::hasMoved, why);
+    }
+
+    /** Lets those come again that the behavior handles at this moment. */
+    void failInHand(String why) {
+        failEach(each -> each.isInHand, why);
     }
 
     /** Lets all come again. */
     void fail(String why) {
-        all.forEach(each -> fail(each.handled, why));
-        all.clear();
+        failEach(each -> true, why);
+    }
+
+    private void failEach(Predicate<Waiting> which, String why) {
+        List<Waiting> failed = all.stream().filter(which).toList();
+        failed.forEach(each -> fail(each.handled, why));
+        all.removeAll(failed);
     }
 
     private static void fail(CompletableFuture<?> delivery, String why) {

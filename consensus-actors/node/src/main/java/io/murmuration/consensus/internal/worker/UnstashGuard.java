@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.BehaviorInterceptor;
 import akka.actor.typed.Signal;
 import akka.actor.typed.TypedActorContext;
+import akka.actor.typed.internal.UnstashException;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.StashBuffer;
 import io.murmuration.consensus.Leadership;
@@ -36,10 +37,16 @@ public final class UnstashGuard extends BehaviorInterceptor<Object, Object> {
         this.stash = stash;
     }
 
-    public static <M> Behavior<M> around(Behavior<M> behavior, Leadership leadership, StashBuffer<M> stash) {
+    public static <M> Behavior<M> unstashAll(StashBuffer<M> stash, Behavior<M> behavior, Leadership leadership) {
         Behavior<Object> any = behavior.unsafeCast();
-        return Behaviors.intercept(() -> new UnstashGuard(leadership, stash), any)
-                .narrow();
+        try {
+            return stash.unstashAll(Behaviors.intercept(() -> new UnstashGuard(leadership, stash), any)
+                    .narrow());
+        } catch (Throwable e) {
+            // The supervisor that catches this may be gone when the actor returns.
+            EntityGuard.unstashingFailed(e instanceof UnstashException<?> wrapper ? wrapper.cause() : e);
+            throw e;
+        }
     }
 
     @Override
