@@ -145,6 +145,9 @@ final class JdbcArbiter implements Arbiter {
         private final Content content;
         private int chunks;
 
+        /** Halves when a deletion frees too little, as a node that stops cannot wait long. */
+        private int pausesPerFile = PAUSES_FOR_SPACE;
+
         Upload(Session session, String file, Content content) {
             this.session = session;
             this.file = file;
@@ -198,6 +201,10 @@ final class JdbcArbiter implements Arbiter {
                 Optional<Boolean> result = repeat(write, deleteLeftovers(0) ? PAUSES_FOR_SPACE : 1);
                 // One file may be too little: InnoDB counts its free space in whole megabytes.
                 while (result.isEmpty() && content.makeRoom()) {
+                    result = repeat(write, pausesPerFile);
+                    pausesPerFile = result.isEmpty() ? Math.max(1, pausesPerFile / 2) : pausesPerFile;
+                }
+                if (result.isEmpty() && pausesPerFile < PAUSES_FOR_SPACE) {
                     result = repeat(write, PAUSES_FOR_SPACE);
                 }
                 return result.orElseThrow(() -> full);

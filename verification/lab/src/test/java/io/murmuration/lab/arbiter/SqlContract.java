@@ -15,6 +15,7 @@ import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.machine.Chunks;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -22,6 +23,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -165,6 +167,31 @@ abstract class SqlContract extends ServerContract {
         }
 
         assertThat(arbiter.list("")).isEqualTo(saved.subList(5, 8));
+    }
+
+    @Test
+    void manyFilesThatFreeNothingAreDeletedWithinTheTimeToStop() throws Exception {
+        arbiter.put("large", out -> out.write(random(900_000)));
+        execute(fullAt(4));
+        long began = System.nanoTime();
+
+        arbiter.put("final", new Arbiter.Content() {
+            private int deleted;
+
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                out.write(7);
+            }
+
+            @Override
+            public boolean makeRoom() throws IOException {
+                arbiter.delete(++deleted < 23 ? "small" : "large");
+                return deleted <= 23;
+            }
+        });
+
+        assertThat(arbiter.list("")).containsExactly("final");
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofMinutes(1));
     }
 
     @Test

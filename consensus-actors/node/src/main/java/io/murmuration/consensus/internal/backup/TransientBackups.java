@@ -411,6 +411,7 @@ public final class TransientBackups {
 
             @Override
             public boolean makeRoom() throws IOException {
+                progress.accept(0);
                 return deleteOldest(older);
             }
         });
