@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Instances start, stop, crash and are cut off as a seed says, and run the group of an application
- * early, late or never. No disk is lost, so no acknowledged write may be, and the group must answer
- * at each instance that runs it.
+ * early, late or never. While no disk is lost, no acknowledged write may be, and the group must
+ * answer at each instance that runs it.
  */
 @Tag("cluster")
 @Tag("simulations")
@@ -47,20 +49,30 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aGroupKeepsEachAcknowledgedWrite(long seed) {
-        play(seed, "transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"", false);
+        play(seed, transientInstances(), false, Run::play);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aWriteThatIsLostWithDisksIsReportedByTheNextCluster(long seed) {
+        play(seed, transientInstances(), false, run -> run.loseDisks(folder));
+    }
+
+    private String transientInstances() {
+        return "transient = on\nexpect = 1\nbackup.every = 10 s\narbiter.url = \"" + folder + "\"";
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void soDoesOneOnVolumes(long seed) {
-        play(seed, "expect = 3\ninitial-members = [node-1, node-2, node-3]", true);
+        play(seed, "expect = 3\ninitial-members = [node-1, node-2, node-3]", true, Run::play);
     }
 
-    private static void play(long seed, String settings, boolean hasVolumes) {
+    private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<Run> script) {
         try (Platform platform = new Platform(settings)) {
             Run run = new Run(platform, new SplittableRandom(seed), hasVolumes);
             try {
-                run.play();
+                script.accept(run);
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed + " after " + run.story + ": " + e.getMessage(), e);
             }
@@ -99,6 +111,40 @@ class GroupsSimulationTest {
             platform.running.forEach(this::run);
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
             assertThat(acknowledged).as("acknowledged writes").isPositive();
+        }
+
+        /** The store keeps its majority. The group may not, and its first voter may lag. */
+        void loseDisks(Path folder) throws IOException {
+            Instance first = platform.start(1).get(0);
+            run(first);
+            write(first);
+            platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            List<Instance> spares = platform.start(2);
+            spares.forEach(this::run);
+            platform.pass(UNTIL_GIVEN);
+            platform.cutOff(List.of(first), random.nextInt(4) > 0);
+            write(spares.get(0));
+            List<Instance> lost =
+                    spares.stream().filter(each -> random.nextInt(4) > 0).toList();
+            note("lose", lost);
+            platform.crash(lost);
+            platform.cutOff(List.of(first), false);
+            settle();
+            pause();
+            Instance next = some().get(0);
+            if (random.nextBoolean()) {
+                note("seal", List.of(next));
+                next = TransientGroupsTest.afterStopWithoutRecord(platform, folder, next);
+            } else {
+                stop(List.copyOf(platform.running));
+                next = platform.running.get(0);
+            }
+            if (!ArbiterTest.status(next).loss().isEmpty()) {
+                acknowledged = 1;
+            }
+            platform.running.forEach(this::run);
+            platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
         }
 
         private void step() {

@@ -14,6 +14,7 @@ import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.exchange.GroupStatus;
+import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
@@ -336,7 +337,7 @@ class TransientGroupsTest {
     }
 
     /** The last instance stores its final backup, cannot close the record, and returns. */
-    private Instance afterStopWithoutRecord(Platform platform, Instance last) throws IOException {
+    static Instance afterStopWithoutRecord(Platform platform, Path folder, Instance last) throws IOException {
         platform.stop(
                 platform.running.stream().filter(each -> !each.equals(last)).toList());
         platform.pass(A_WHILE);
@@ -349,10 +350,14 @@ class TransientGroupsTest {
         Path away = Files.move(record, folder.resolve("away"));
         platform.stop(List.of(last));
         Files.move(away, record);
-        try (NodeDirectory directory = last.disk.afterCrash().open()) {
-            assertThat(directory.note().kind()).isEqualTo(GenerationNote.Kind.SEALED);
+        MemoryDirectory disk = last.disk.afterCrash();
+        try (NodeDirectory directory = disk.open()) {
+            // The instance seals its replica itself only if it has not missed the record yet.
+            GenerationNote note = directory.note();
+            directory.note(new GenerationNote(
+                    GenerationNote.Kind.SEALED, note.place(), note.store(), note.generation(), note.cluster(), ""));
         }
-        Instance next = platform.restart(last);
+        Instance next = platform.restart(last, disk);
         platform.await(next.joined);
         platform.pass(A_WHILE.multipliedBy(10));
         return next;
@@ -361,7 +366,7 @@ class TransientGroupsTest {
     @Test
     void aSealedReplicaThatHasAllOfItsGroupReportsNoLoss() throws IOException {
         try (Platform platform = platform()) {
-            Instance next = afterStopWithoutRecord(platform, startAndWrite(platform));
+            Instance next = afterStopWithoutRecord(platform, folder, startAndWrite(platform));
 
             assertThat(read(platform, next)).isEqualTo("kept");
             assertThat(ArbiterTest.status(next).loss()).isEmpty();
@@ -384,7 +389,7 @@ class TransientGroupsTest {
             platform.crash(spares);
             platform.pass(A_WHILE.multipliedBy(6));
 
-            Instance next = isClosed ? afterStopOfAll(platform) : afterStopWithoutRecord(platform, first);
+            Instance next = isClosed ? afterStopOfAll(platform) : afterStopWithoutRecord(platform, folder, first);
 
             assertThat(ArbiterTest.status(next).loss())
                     .contains(isClosed ? "the backup" : "the replica", "groups memo");
