@@ -231,6 +231,39 @@ class OwnGroupsTest {
     }
 
     @Test
+    void norIsTheOnlyVoterOfTheStoreWhileItsLearnerIsAway() {
+        String oneVotes = "murmuration.consensus { expect = 1, initial-members = [node-1], autopilot.voters = 1 }";
+        try (Cluster cluster = Cluster.start(new ClusterSettings(2, 1, oneVotes))) {
+            Coordination voter = cluster.node(1).coordination();
+            cluster.await(
+                    "it has a learner",
+                    () -> cluster.await(voter.admin().status()).replicas().size() == 2);
+            cluster.faults().leave(cluster.node(2));
+            cluster.time().advance(Duration.ofSeconds(5));
+
+            assertThatThrownBy(() -> cluster.await(voter.decommission(Duration.ofSeconds(10))))
+                    .hasMessageContaining("start another node first");
+        }
+    }
+
+    @Test
+    void aNodeThatIsDecommissionedGivesUpItsVoteInAGroupThatItDoesNotRun() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            cluster.faults().crash(cluster.node(3));
+            cluster.faults().restart(cluster.node(3));
+            cluster.time().advance(Duration.ofSeconds(3));
+
+            for (Node leaving : List.of(cluster.node(3), cluster.node(2))) {
+                cluster.await(leaving.coordination().decommission(Duration.ofSeconds(10)));
+                cluster.faults().leave(leaving);
+            }
+
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+        }
+    }
+
+    @Test
     void aRecoveryLeavesOutALogWithoutWhichItsGroupHasGoneOn() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             Node idle = cluster.node(3);

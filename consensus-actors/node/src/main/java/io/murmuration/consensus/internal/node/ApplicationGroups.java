@@ -493,23 +493,36 @@ final class ApplicationGroups {
         called.replace(group, true);
     }
 
-    /** Gives those logs now. Completes in the actor, with the groups that the store has refused. */
-    CompletionStage<List<String>> parkIdle() {
+    /**
+     * The groups that do not run here, and still count on this node.
+     *
+     * @param kept those whose logs the store has refused
+     * @param led this node's replicas in those with a leader, which need no log but count its vote
+     */
+    record Idle(List<String> kept, Map<String, Long> led) {}
+
+    /** Gives those logs now, and completes in the actor. */
+    CompletionStage<Idle> parkIdle() {
         return when(busy::isEmpty).thenCompose(none -> {
             List<String> idle = withLogs().stream()
                     .filter(name -> host.hosted(name) == null)
                     .toList();
             busy.addAll(idle);
             List<String> kept = new ArrayList<>(idle);
+            Map<String, Long> led = new TreeMap<>();
             CompletionStage<?> all = CompletableFuture.completedStage(true);
             for (String name : idle) {
-                all = all.thenCompose(before -> needed(name))
-                        .thenCompose(state -> give(state, contentOf(state)))
+                all = all.thenCompose(before -> isLed(name))
+                        .thenCompose(isLed -> isLed
+                                ? withLog(name, () -> logs.replicaOf(name))
+                                        .thenAccept(id -> led.put(name, id))
+                                        .thenApply(noted -> true)
+                                : lastState(name).thenCompose(state -> give(state, contentOf(state))))
                         .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
             }
             return all.thenApply(last -> {
                 idle.forEach(busy::remove);
-                return kept;
+                return new Idle(kept, led);
             });
         });
     }
@@ -543,10 +556,14 @@ final class ApplicationGroups {
         if (host.hosted(name) != null) {
             return lastState(name);
         }
+        return isLed(name)
+                .thenCompose(isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name));
+    }
+
+    private CompletionStage<Boolean> isLed(String name) {
         return new GroupAdmin(host.calls(name).within(LEADER))
                 .status(GroupCalls.LEADER)
-                .handleAsync((status, failure) -> status != null && status.quorum(), actor)
-                .thenCompose(isLed -> isLed ? CompletableFuture.completedStage(State.none(name)) : lastState(name));
+                .handleAsync((status, failure) -> status != null && status.quorum(), actor);
     }
 
     private static byte[] contentOf(State state) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +47,19 @@ public final class Decommission {
     private final GroupAdmin group;
     private final Supplier<Leaver> leaver;
     private final Silence silence;
-    private final String lastReplica;
+    private final Function<GroupStatus, String> lastReplica;
     private final long untilNanos;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     /**
      * @param leaver called before each step, on the client's threads
-     * @param lastReplica why the last replica of the group stays; empty if it need not
+     * @param lastReplica why the last live replica of the group stays; empty if it need not
      */
-    Decommission(GroupClient groupClient, Supplier<Leaver> leaver, Duration patience, String lastReplica) {
+    Decommission(
+            GroupClient groupClient,
+            Supplier<Leaver> leaver,
+            Duration patience,
+            Function<GroupStatus, String> lastReplica) {
         this.groupClient = groupClient;
         this.leaver = leaver;
         this.lastReplica = lastReplica;
@@ -98,7 +103,7 @@ public final class Decommission {
             if (endpoint.isEmpty() && !leader.isEmpty()) {
                 look(leader);
             } else {
-                take(step);
+                take(step, status);
             }
         });
     }
@@ -112,14 +117,15 @@ public final class Decommission {
         return "";
     }
 
-    private void take(Step step) {
+    private void take(Step step, GroupStatus status) {
         switch (step.deed()) {
             case NOTHING -> gone.complete(null);
             case ALONE -> {
-                if (lastReplica.isEmpty()) {
+                String why = lastReplica.apply(status);
+                if (why.isEmpty()) {
                     gone.complete(null);
                 } else {
-                    gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, lastReplica));
+                    gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, why));
                 }
             }
             case ASK ->

@@ -367,7 +367,7 @@ final class ReplicaHost {
                     node().tell(new ReplicaHostCommand.DecommissionFailed());
                 }
             });
-            groups.parkIdle().thenAccept(kept -> decommission(request, kept));
+            groups.parkIdle().thenAccept(idle -> decommission(request, idle));
         } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
             BackupCollector.begin(freeze, new BackupCollector.Place(clusterId, node), this, state::get);
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
@@ -432,13 +432,15 @@ final class ReplicaHost {
                 answers.stream().map(CompletableFuture::join).toList(), connectionsLost, saved, clients)));
     }
 
-    /** @param kept the groups that do not run here, and whose logs the store has not taken */
-    private void decommission(Decommission.Request request, List<String> kept) {
+    private void decommission(Decommission.Request request, ApplicationGroups.Idle idle) {
+        List<String> kept = idle.kept();
         if (kept.isEmpty() || mayEndGroups(request)) {
+            Map<String, Long> own = new TreeMap<>(idle.led());
+            replicas.values().forEach(each -> own.put(each.name, each.replica));
             Decommission.begin(
                     request,
-                    replicas.keySet().stream()
-                            .map(group -> decommission(group, request))
+                    own.entrySet().stream()
+                            .map(each -> decommission(each.getKey(), each.getValue(), request))
                             .toList());
         } else {
             String why = "the groups " + kept + " may need the logs of node " + node + ", which does not run them, and"
@@ -457,19 +459,23 @@ final class ReplicaHost {
         return request.lastMayGo() && (isAlone || settings.isTransient() || directory.isInHeap());
     }
 
-    private Decommission decommission(long group, Decommission.Request request) {
+    private Decommission decommission(String group, long replica, Decommission.Request request) {
         // Every node of the cluster has a replica of the store, but only some have one of another
         // group.
-        boolean isStore = group == GroupId.of(Coordination.STORE);
-        HostedReplica hosted = Objects.requireNonNull(replicas.get(group));
+        boolean isStore = group.equals(Coordination.STORE);
+        boolean mayEnd = mayEndGroups(request);
         boolean forgetful = settings.storage().memory();
         return new Decommission(
                 calls(group),
-                () -> new Leaver(hosted.replica, forgetful, isStore ? located.keySet() : Set.of()),
+                () -> new Leaver(replica, forgetful, isStore ? located.keySet() : Set.of()),
                 request.patience(),
-                (isStore ? request.lastMayGo() : mayEndGroups(request))
+                // A replica that is away would return to a store without its voter.
+                status -> mayEnd
+                                || (isStore
+                                        && request.lastMayGo()
+                                        && status.replicas().size() == 1)
                         ? ""
-                        : "no other replica of group '" + hosted.name
+                        : "no other replica of group '" + group
                                 + "' is alive, so its data would be gone with node " + node
                                 + (isStore ? ": start another node first" : ": run the group on another node first"));
     }
