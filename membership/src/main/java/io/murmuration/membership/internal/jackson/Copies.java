@@ -207,7 +207,7 @@ public final class Copies {
         for (BeanPropertyDefinition each : bean.findProperties()) {
             AnnotatedMember member = each.hasField() ? each.getField() : each.getGetter();
             List<Field> fields = fieldsOf(type, each.getInternalName());
-            if (member != null && written.contains(each.getName()) && (!fields.isEmpty() || each.couldDeserialize())) {
+            if (member != null && written.contains(each.getName()) && (!fields.isEmpty() || isRead(each))) {
                 properties.add(new Property(each.getInternalName(), member));
                 // Jackson writes no field that a subclass hides.
                 fields.stream()
@@ -220,6 +220,14 @@ public final class Copies {
         }
         Optional.ofNullable(bean.findAnyGetter()).ifPresent(any -> properties.add(new Property(any.getName(), any)));
         return properties;
+    }
+
+    /** Jackson fills a collection that has no setter through its getter. */
+    private static boolean isRead(BeanPropertyDefinition property) {
+        Class<?> type = property.getRawPrimaryType();
+        return property.couldDeserialize()
+                || Collection.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type);
     }
 
     private BeanDescription describe(Class<?> type) {
@@ -258,7 +266,11 @@ public final class Copies {
         return !isOfJdk(field.getDeclaringClass())
                 && !field.isTransient()
                 && !field.hasAnnotation(JsonIgnore.class)
-                && !field.getRawType().getPackageName().equals(Lock.class.getPackageName());
+                && !isLock(field);
+    }
+
+    private static boolean isLock(AnnotatedField field) {
+        return field.getRawType().getPackageName().equals(Lock.class.getPackageName());
     }
 
     private static boolean isOfJdk(Class<?> type) {
@@ -427,6 +439,9 @@ public final class Copies {
         /** The same in their order, so that a comparison on trial can be taken back. */
         private final ArrayDeque<Pair> trail = new ArrayDeque<>(2);
 
+        /** Those whose fields differ. Each level above a change would double the work. */
+        private final Set<Pair> differing = new HashSet<>();
+
         @Nullable
         Change compare(@Nullable Object original, @Nullable Object copy) {
             if (original == copy || (original instanceof String && original.equals(copy))) {
@@ -468,8 +483,12 @@ public final class Copies {
             if (change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()) {
                 return change;
             }
-            // A field that caches the hash is then the same in both.
-            int unused = Objects.hash(original, copy);
+            try {
+                // A field that caches the hash is then the same in both.
+                int unused = Objects.hash(original, copy);
+            } catch (RuntimeException withoutHash) {
+                // Then it has cached none.
+            }
             change = fields(original, copy, shape.extras());
             return change == null || change.what().endsWith(OWN_FORMAT)
                     ? change
@@ -504,13 +523,44 @@ public final class Copies {
                 return null;
             }
             for (Property each : properties) {
+                int known = trail.size();
                 Change change =
                         compare(each.member().getValue(original), each.member().getValue(copy));
                 if (change != null) {
-                    return change.below("." + each.name());
+                    takeBack(known);
+                    if (each.member() instanceof AnnotatedField || !hasSameFields(original, copy)) {
+                        return change.below("." + each.name());
+                    }
                 }
             }
             return null;
+        }
+
+        /** A method can show the same data in two ways, as in the orders of two hash tables. */
+        private boolean hasSameFields(Object original, Object copy) {
+            Pair pair = new Pair(original, copy);
+            if (!differing.add(pair)) {
+                return false;
+            }
+            for (AnnotatedField each :
+                    describe(original.getClass()).getClassInfo().fields()) {
+                if (!each.getAnnotated().trySetAccessible()) {
+                    return false;
+                }
+                Object read = each.getValue(copy);
+                boolean isCache = each.isTransient() && read == null;
+                if (!isCache && !isLock(each) && compare(each.getValue(original), read) != null) {
+                    return false;
+                }
+            }
+            differing.remove(pair);
+            return true;
+        }
+
+        private void takeBack(int known) {
+            while (trail.size() > known) {
+                seen.remove(trail.removeLast());
+            }
         }
 
         private @Nullable Change elements(Collection<?> original, Collection<?> copy, boolean isSet) {
@@ -582,9 +632,7 @@ public final class Copies {
                 if (candidates.size() == 1 || compare(original, candidates.get(i)) == null) {
                     return candidates.remove(i);
                 }
-                while (trail.size() > known) {
-                    seen.remove(trail.removeLast());
-                }
+                takeBack(known);
             }
             return null;
         }

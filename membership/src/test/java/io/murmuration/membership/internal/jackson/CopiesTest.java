@@ -275,6 +275,32 @@ class CopiesTest {
         }
     }
 
+    static class WithoutSetter {
+        @JsonIgnore
+        final List<String> names = new ArrayList<>(List.of("default"));
+
+        @JsonProperty
+        List<String> getValue() {
+            return names;
+        }
+    }
+
+    /** Its copy has a smaller table, and so another order. */
+    static class Indexed {
+        @JsonIgnore
+        Set<Integer> index = new HashSet<>(64);
+
+        @JsonProperty
+        List<Integer> getValue() {
+            return List.copyOf(index);
+        }
+
+        @JsonProperty
+        void setValue(List<Integer> all) {
+            index = new HashSet<>(all);
+        }
+    }
+
     record Buffered(ByteBuffer value) {}
 
     record Dated(Date value) {}
@@ -375,6 +401,7 @@ class CopiesTest {
                 Arguments.of(new Accessors().setValue(5L), "with its class"),
                 Arguments.of(new Buffered(ByteBuffer.allocate(8).putInt(1)), "position"),
                 Arguments.of(new Dated(java.sql.Date.valueOf("2027-01-01")), "with its class"),
+                Arguments.of(new WithoutSetter(), "2 of its 1"),
                 Arguments.of(new Hiding().with("of the superclass"), "not equal"),
                 Arguments.of(new Open().with(5L), "with its class"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
@@ -414,6 +441,15 @@ class CopiesTest {
         assertThatThrownBy(() -> json(state).write(state))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("too deeply");
+    }
+
+    @Test
+    void aGetterMayShowTheSameFieldsInAnotherOrder() {
+        Indexed state = new Indexed();
+        state.index.addAll(List.of(1, 16));
+        JsonStates<Indexed> json = new JsonStates<>(Indexed.class);
+
+        assertThat(json.read(json.write(state)).state().getValue()).containsExactly(16, 1);
     }
 
     static Stream<Object> kept() {
