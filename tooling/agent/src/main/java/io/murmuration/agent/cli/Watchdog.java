@@ -86,9 +86,8 @@ final class Watchdog implements AutoCloseable {
               if [ -r "$proc/self/environ" ]; then
                 grep -ls "$mark" "$proc"/[0-9]*/environ | tr -cd '0-9\\n'
                 # A process whose first thread has ended looks like a zombie.
-                for pid in $(grep -ls '^State:.Z' "$proc"/[0-9]*/status | tr -cd '0-9\\n'); do
-                  grep -qs "$mark" "$proc/$pid"/task/*/environ && echo "$pid"
-                done
+                set -- $(grep -ls '^State:.Z' "$proc"/[0-9]*/status | tr -cd '0-9\\n')
+                [ $# -eq 0 ] || (cd "$proc" && grep -ls "$mark" $(printf '%s/task/*/environ ' "$@")) | cut -d / -f 1
               else
                 ps axeww -o pid= -o command= | while read -r pid rest; do
                   case $rest in *"$mark"*) echo "$pid" ;; esac

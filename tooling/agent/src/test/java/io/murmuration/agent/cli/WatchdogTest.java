@@ -145,6 +145,28 @@ class WatchdogTest {
         }
     }
 
+    /** One process for each would take longer than the rest of a lease. */
+    @Test
+    void theGuardStartsNoProcessForEachZombie(@TempDir Path folder) throws Exception {
+        Path proc = Files.createDirectories(folder.resolve("proc/self")).getParent();
+        Files.createFile(proc.resolve("self/environ"));
+        // No system has ids as high as these.
+        for (int id = 5_000_000; id < 5_000_100; id++) {
+            Files.writeString(Files.createDirectory(proc.resolve("" + id)).resolve("status"), "State:\tZ\n");
+        }
+        Path shell = Files.writeString(folder.resolve("sh"), "#!/bin/sh\nexec /bin/sh -x \"$@\" 2>>\"$0.trace\"\n");
+        assertThat(shell.toFile().setExecutable(true)).isTrue();
+
+        try (Watchdog watchdog = Watchdog.start(shell.toString(), proc.toString())) {
+            watchdog.stop(true);
+        }
+
+        assertThat(Files.readAllLines(folder.resolve("sh.trace")).stream()
+                        .filter(line -> line.contains("grep"))
+                        .count())
+                .isBetween(1L, 99L);
+    }
+
     @Test
     void soIsOneWhoseFirstThreadHasEnded(@TempDir Path folder) throws Exception {
         Assumptions.assumeTrue(Files.exists(Path.of("/usr/bin/python3")), "it needs Python");
