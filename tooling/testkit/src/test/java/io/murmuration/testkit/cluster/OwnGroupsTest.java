@@ -254,10 +254,27 @@ class OwnGroupsTest {
             cluster.faults().restart(cluster.node(3));
             cluster.time().advance(Duration.ofSeconds(3));
 
-            for (Node leaving : List.of(cluster.node(3), cluster.node(2))) {
-                cluster.await(leaving.coordination().decommission(Duration.ofSeconds(10)));
-                cluster.faults().leave(leaving);
-            }
+            cluster.await(cluster.node(3).coordination().decommission(Duration.ofSeconds(10)));
+
+            assertThat(cluster.await(group.admin().status()).replicas())
+                    .extracting(each -> each.address().node())
+                    .containsExactlyInAnyOrder("node-1", "node-2");
+        }
+    }
+
+    @Test
+    void twoSuchNodesAreDecommissionedAtOnce() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            ReplicatedGroup<String, String> group = runOnAll(cluster);
+            List<Node> leaving = cluster.nodes().subList(1, 3);
+            leaving.forEach(cluster.faults()::crash);
+            cluster.faults().restart(leaving.toArray(Node[]::new));
+            cluster.time().advance(Duration.ofSeconds(5));
+
+            leaving.stream()
+                    .map(node -> node.coordination().decommission(Duration.ofSeconds(10)))
+                    .toList()
+                    .forEach(cluster::await);
 
             assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
         }

@@ -62,6 +62,7 @@ final class ApplicationGroups {
     /** The application has this long to run a group whose log the node has. */
     private static final Duration UNUSED = Duration.ofSeconds(30);
 
+    private static final int TRIES_TO_GIVE = 5;
     private static final int LOOKS_UNTIL_GIVEN = 5;
     private static final int LOOKS_UNTIL_TOLD = 20;
     private static final int LOOKS_UNTIL_TIDIED = 60;
@@ -517,7 +518,7 @@ final class ApplicationGroups {
                                 ? withLog(name, () -> logs.replicaOf(name))
                                         .thenAccept(id -> led.put(name, id))
                                         .thenApply(noted -> true)
-                                : lastState(name).thenCompose(state -> give(state, contentOf(state))))
+                                : lastState(name).thenCompose(state -> give(state, contentOf(state), TRIES_TO_GIVE)))
                         .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
             }
             return all.thenApply(last -> {
@@ -588,6 +589,14 @@ final class ApplicationGroups {
                         : found.give(kv, state.log(), content).thenApply(ApplicationGroups::given))
                 .exceptionallyComposeAsync(failure -> notGiven(name, GroupClient.causeOf(failure)), actor)
                 .thenApplyAsync(isDone -> isDone, actor);
+    }
+
+    /** Other voters may give their logs at the same moment, and one of them wins each time. */
+    private CompletionStage<Boolean> give(State state, byte[] content, int tries) {
+        return give(state, content)
+                .thenCompose(isDone -> isDone || tries == 1
+                        ? CompletableFuture.completedStage(isDone)
+                        : give(state, content, tries - 1));
     }
 
     private static boolean given(ParkedGroup now) {
