@@ -396,6 +396,23 @@ class TransientGroupsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void soDoesItIfNoBackupHasTheGroup(boolean isClosed) throws IOException {
+        try (Platform platform = new Platform("transient = on\nexpect = 1\narbiter.url = \"" + folder + "\"")) {
+            Instance first = platform.start(1).get(0);
+            Instance lost = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            write(platform, lost, "gone");
+            platform.crash(List.of(lost));
+            platform.pass(A_WHILE.multipliedBy(6));
+
+            Instance next = isClosed ? afterStopOfAll(platform) : afterStopWithoutRecord(platform, folder, first);
+
+            assertThat(ArbiterTest.status(next).loss()).contains("groups memo");
+        }
+    }
+
     @Test
     void aParkedGroupReturnsFromTheBackupBeforeIfTheInstanceThatTookItIsLost() {
         try (Platform platform = platform()) {

@@ -80,14 +80,6 @@ public final class BackupReader {
                 .orElseThrow(() -> new IOException("the backup is damaged: it has no store"));
     }
 
-    /** Returns the groups that have a state in a backup, and may have gone on after it. */
-    public static List<String> outdatedIn(Backup.Summary summary) {
-        return summary.groups().stream()
-                .map(Backup.Group::name)
-                .filter(summary.head().missing()::contains)
-                .toList();
-    }
-
     private void checkPadding() throws IOException {
         digesting.on(false);
         byte[] rest = in.readNBytes(BackupWriter.BLOCK_BYTES + DIGEST_BYTES);

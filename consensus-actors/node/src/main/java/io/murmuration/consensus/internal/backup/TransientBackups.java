@@ -38,10 +38,8 @@ public final class TransientBackups {
      *
      * @param isFinal whether the store has acknowledged nothing after it
      * @param missing the groups of applications that may have gone on after it
-     * @param outdated those of them that have a state in it, and would answer from that
      */
-    public record Best(
-            Saved saved, boolean isFinal, Instant taken, long bytes, List<String> missing, List<String> outdated) {
+    public record Best(Saved saved, boolean isFinal, Instant taken, long bytes, List<String> missing) {
 
         public String name() {
             return saved.file();
@@ -124,8 +122,7 @@ public final class TransientBackups {
                         isFinal,
                         summary.head().taken(),
                         summary.bytes(),
-                        summary.head().missing(),
-                        BackupReader.outdatedIn(summary)));
+                        summary.head().missing()));
             }
         }
         return Optional.empty();

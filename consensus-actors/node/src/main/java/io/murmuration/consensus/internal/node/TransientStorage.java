@@ -10,7 +10,6 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
-import io.murmuration.consensus.internal.backup.BackupReader;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
@@ -185,7 +184,8 @@ final class TransientStorage {
             GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
             if (kind == GenerationNote.Kind.SEALED) {
                 // The replica was sealed after the final backup, which alone says what is current.
-                List<String> outdated = backup == null ? done.groups() : BackupReader.outdatedIn(backup.summary());
+                List<String> outdated =
+                        backup == null ? done.groups() : backup.summary().head().missing();
                 return new Built(null, lossOfGroups("the replica of " + self.node(), outdated), wallMicros);
             }
             String loss = kind == GenerationNote.Kind.RESTORED
@@ -206,7 +206,8 @@ final class TransientStorage {
         try {
             return backups != null && directory.standing() instanceof Standing.Initialised former
                     ? backups.latest(former.clusterId())
-                            .filter(found -> found.summary().groups().size() > 1)
+                            .filter(found -> found.summary().groups().size() > 1
+                                    || !found.summary().head().missing().isEmpty())
                             .map(LatestBackup::withoutStore)
                             .orElse(null)
                     : null;
@@ -291,10 +292,10 @@ final class TransientStorage {
     /** Returns where the cluster comes from, if it may lack acknowledged writes; else empty. */
     private String logOrigin(Origin origin, Optional<Best> found, boolean isFirst) {
         Optional<Best> used = found.filter(each -> each.name().equals(origin.backup()));
-        List<String> outdated = used.map(Best::outdated).orElse(List.of());
-        used.map(Best::missing)
-                .filter(groups -> !groups.isEmpty())
-                .ifPresent(groups -> LOG.warn("the backup may lack writes of groups: groups={}", groups));
+        List<String> outdated = used.map(Best::missing).orElse(List.of());
+        if (!outdated.isEmpty()) {
+            LOG.warn("the backup may lack writes of groups: groups={}", outdated);
+        }
         if (origin.backup().isEmpty() && isFirst) {
             LOG.info("cluster founded with an empty store: backups={}", backups == null ? "off" : "none found");
             return "";
@@ -317,7 +318,7 @@ final class TransientStorage {
     private static String lossOfGroups(String origin, List<String> outdated) {
         return outdated.isEmpty()
                 ? ""
-                : origin + ", which has all of the store, but may be behind in the groups "
+                : origin + ", which has all of the store, but may lack writes of the groups "
                         + String.join(", ", outdated);
     }
 
