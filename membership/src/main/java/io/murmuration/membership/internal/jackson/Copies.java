@@ -235,8 +235,8 @@ public final class Copies {
     }
 
     /**
-     * A class whose format comes from a module is judged by its equals, if it has one. It may belong
-     * to a library, whose caches the application cannot mark as transient.
+     * A class whose format comes from a module is judged by its equals, if it has one. It may
+     * belong to a library, whose caches the application cannot mark as transient.
      */
     private List<Property> extrasOf(Class<?> type, boolean hasEquals) {
         if (isOfJdk(type)) {

@@ -57,7 +57,7 @@ final class Watchdog implements AutoCloseable {
      * BusyBox would read only the first variable.
      *
      * <p>An id may be reused while this process is paused, so it counts only with its start time. A
-     * timer is a subshell and would miss later ids, so it only passes a line to the part that kills.
+     * timer is a subshell and would miss later ids, so it passes a line to the part that kills.
      */
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
