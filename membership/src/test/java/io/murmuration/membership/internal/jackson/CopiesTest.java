@@ -61,6 +61,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A state comes back as it was saved, or is refused. */
+@SuppressWarnings("UnnecessaryStringBuilder") // it is one of the values
 class CopiesTest {
 
     record Any(Object value) {}
