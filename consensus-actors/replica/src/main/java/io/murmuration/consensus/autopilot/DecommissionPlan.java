@@ -51,6 +51,19 @@ public final class DecommissionPlan {
      */
     public record Leaver(long replica, boolean forgetful, Set<Long> live) {}
 
+    /** Whether a replica that is {@link Deed#ALONE} may leave, and so end its group. */
+    public enum Ending {
+        REFUSED,
+        /** A replica that is away would return to a group without its voter. */
+        IF_NONE_IS_AWAY,
+        ALLOWED;
+
+        public boolean allows(GroupStatus status) {
+            return this == ALLOWED
+                    || (this == IF_NONE_IS_AWAY && status.replicas().size() == 1);
+        }
+    }
+
     /**
      * Tracks for how long the leader has not heard from each replica. Starts again with each new
      * leader.

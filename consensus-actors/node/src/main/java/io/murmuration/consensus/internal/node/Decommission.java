@@ -5,6 +5,7 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.autopilot.DecommissionPlan;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Deed;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Ending;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Silence;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,21 +47,20 @@ public final class Decommission {
     private final GroupAdmin group;
     private final Supplier<Leaver> leaver;
     private final Silence silence;
-    private final Function<GroupStatus, String> lastReplica;
+    private final Ending ending;
+    private final String lastReplica;
     private final long untilNanos;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     /**
      * @param leaver called before each step, on the client's threads
-     * @param lastReplica why the last live replica of the group stays; empty if it need not
+     * @param lastReplica the error if the last live replica of the group must stay
      */
     Decommission(
-            GroupClient groupClient,
-            Supplier<Leaver> leaver,
-            Duration patience,
-            Function<GroupStatus, String> lastReplica) {
+            GroupClient groupClient, Supplier<Leaver> leaver, Duration patience, Ending ending, String lastReplica) {
         this.groupClient = groupClient;
         this.leaver = leaver;
+        this.ending = ending;
         this.lastReplica = lastReplica;
         group = new GroupAdmin(groupClient.within(ANSWER));
         Duration half = patience.dividedBy(2);
@@ -121,11 +120,10 @@ public final class Decommission {
         switch (step.deed()) {
             case NOTHING -> gone.complete(null);
             case ALONE -> {
-                String why = lastReplica.apply(status);
-                if (why.isEmpty()) {
+                if (ending.allows(status)) {
                     gone.complete(null);
                 } else {
-                    gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, why));
+                    gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, lastReplica));
                 }
             }
             case ASK ->

@@ -14,6 +14,7 @@ import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.api.StoreStatus;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Ending;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.exchange.GroupStatus;
@@ -463,21 +464,15 @@ final class ReplicaHost {
         // Every node of the cluster has a replica of the store, but only some have one of another
         // group.
         boolean isStore = group.equals(Coordination.STORE);
-        boolean mayEnd = mayEndGroups(request);
+        Ending withData = isStore && request.lastMayGo() ? Ending.IF_NONE_IS_AWAY : Ending.REFUSED;
         boolean forgetful = settings.storage().memory();
         return new Decommission(
                 calls(group),
                 () -> new Leaver(replica, forgetful, isStore ? located.keySet() : Set.of()),
                 request.patience(),
-                // A replica that is away would return to a store without its voter.
-                status -> mayEnd
-                                || (isStore
-                                        && request.lastMayGo()
-                                        && status.replicas().size() == 1)
-                        ? ""
-                        : "no other replica of group '" + group
-                                + "' is alive, so its data would be gone with node " + node
-                                + (isStore ? ": start another node first" : ": run the group on another node first"));
+                mayEndGroups(request) ? Ending.ALLOWED : withData,
+                "no other replica of group '" + group + "' is alive, so its data would be gone with node " + node
+                        + (isStore ? ": start another node first" : ": run the group on another node first"));
     }
 
     private void onAdmissionAnswered(AdmissionAnswered answered) {

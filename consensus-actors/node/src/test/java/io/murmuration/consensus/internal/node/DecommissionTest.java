@@ -8,6 +8,7 @@ import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.TestNode;
 import io.murmuration.consensus.autopilot.DecommissionPlan;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Deed;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Ending;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Leaver;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Silence;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
@@ -79,6 +80,16 @@ class DecommissionTest {
         assertThat(next(3, "leader", "voter")).isEqualTo(new Step(Deed.NOTHING, 0));
         assertThat(next(1, "leader")).isEqualTo(new Step(Deed.ALONE, 0));
         assertThat(next(1, "leader", "-voter", "-voter")).isEqualTo(new Step(Deed.ALONE, 0));
+    }
+
+    @Test
+    void theOnlyVoterStaysForALearnerThatIsAway() {
+        GroupStatus withLearner = group("leader", "-learner");
+
+        assertThat(Ending.IF_NONE_IS_AWAY.allows(withLearner)).isFalse();
+        assertThat(Ending.IF_NONE_IS_AWAY.allows(group("leader"))).isTrue();
+        assertThat(Ending.ALLOWED.allows(withLearner)).isTrue();
+        assertThat(Ending.REFUSED.allows(group("leader"))).isFalse();
     }
 
     @Test
