@@ -1,5 +1,7 @@
 package io.murmuration.membership.internal.jackson;
 
+import static io.murmuration.membership.internal.jackson.Libraries.isOfJdk;
+
 import akka.actor.typed.ActorRef;
 import akka.serialization.Serializer;
 import akka.serialization.jackson.JacksonSerializer;
@@ -9,7 +11,6 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -54,14 +55,16 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import scala.math.ScalaNumber;
 
 /**
  * Compares an object with the copy that Jackson has read from its bytes, in the fields that Jackson
- * writes. A collection may come back as another class that behaves in the same way. Thread-safe.
+ * writes, and in all fields of a class with a format of its own. A collection of the JDK or of the
+ * known {@link Libraries} may come back as another class that behaves in the same way. Thread-safe.
  */
 public final class Copies {
 
@@ -76,7 +79,9 @@ public final class Copies {
             EnumSet.class,
             LinkedHashMap.class,
             LinkedHashSet.class,
-            Set.class);
+            Set.class,
+            scala.collection.SortedOps.class,
+            scala.collection.SeqMap.class);
 
     /** These give a collection another order, or hide one that its use changes. */
     private static final Set<Class<?>> WRAPPERS = Set.of(
@@ -99,7 +104,8 @@ public final class Copies {
             : 1;
 
     private static final String OWN_FORMAT =
-            ". A class with @JsonValue or a serializer must keep each field that is not transient";
+            ". A class with @JsonValue or a serializer must keep each field that is not transient. For a cache in"
+                    + " a class of a library, set @JsonIgnore with a mix-in";
 
     /** So many levels of fields go into the hash of an element. */
     private static final int HASHED_LEVELS = 3;
@@ -132,9 +138,14 @@ public final class Copies {
      * @param needsEquals whether a copy that is not compared field by field must be equal
      * @param kinds the classes that the copy of a collection must have
      * @param extras the fields that a collection or a class with a format of its own may lose
+     * @param view shows the elements of a library's container, or else the object itself
      */
     private record Shape(
-            @Nullable List<Property> properties, boolean needsEquals, List<Class<?>> kinds, List<Property> extras) {}
+            @Nullable List<Property> properties,
+            boolean needsEquals,
+            List<Class<?>> kinds,
+            List<Property> extras,
+            UnaryOperator<Object> view) {}
 
     /** @param path from the object that was compared to the one that has changed */
     private record Change(String path, String what) {
@@ -182,19 +193,34 @@ public final class Copies {
     }
 
     private Shape inspect(Class<?> type) {
+        JsonSerializer<?> writer = writerOf(type);
+        // The getters of a class such as BitSet do not show its fields.
+        boolean isOpen = !isOfJdk(type) || Throwable.class.isAssignableFrom(type);
+        if (writer instanceof BeanSerializerBase && isOpen) {
+            return new Shape(propertiesOf(type, writer), true, List.of(), List.of(), UnaryOperator.identity());
+        }
+        return new Shape(
+                null,
+                writer instanceof BeanSerializerBase || hasEquals(type) || type.isArray(),
+                kindsOf(type),
+                extrasOf(type, writer != null),
+                Libraries.viewOf(type).orElse(UnaryOperator.identity()));
+    }
+
+    /** Returns null if only the serializer of its field can write it. */
+    private @Nullable JsonSerializer<?> writerOf(Class<?> type) {
         try {
-            JsonSerializer<?> writer = mapper.getSerializerProviderInstance().findValueSerializer(type);
-            // The getters of a class such as BitSet do not show its fields.
-            boolean isOpen = !isOfJdk(type) || Throwable.class.isAssignableFrom(type);
-            boolean isBean = writer instanceof BeanSerializerBase;
-            if (isBean && isOpen) {
-                return new Shape(propertiesOf(type, writer), true, List.of(), List.of());
-            }
-            boolean hasEquals = type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
-            return new Shape(null, isBean || hasEquals || type.isArray(), kindsOf(type), extrasOf(type, hasEquals));
-        } catch (JsonMappingException | NoSuchMethodException e) {
-            // Only the serializer of its field can write it.
-            return new Shape(null, false, List.of(), List.of());
+            return mapper.getSerializerProviderInstance().findValueSerializer(type);
+        } catch (JsonMappingException e) {
+            return null;
+        }
+    }
+
+    private static boolean hasEquals(Class<?> type) {
+        try {
+            return type.getMethod("equals", Object.class).getDeclaringClass() != Object.class;
+        } catch (NoSuchMethodException e) {
+            throw new LinkageError("each class has equals", e);
         }
     }
 
@@ -206,20 +232,24 @@ public final class Copies {
         BeanDescription bean = describe(type);
         for (BeanPropertyDefinition each : bean.findProperties()) {
             AnnotatedMember member = each.hasField() ? each.getField() : each.getGetter();
-            List<Field> fields = fieldsOf(type, each.getInternalName());
-            if (member != null && written.contains(each.getName()) && (!fields.isEmpty() || isRead(each))) {
+            boolean hasField = !fieldsOf(type, each.getInternalName()).isEmpty();
+            if (member != null && written.contains(each.getName()) && (hasField || isRead(each))) {
                 properties.add(new Property(each.getInternalName(), member));
-                // Jackson writes no field that a subclass hides.
-                fields.stream()
-                        .skip(1)
-                        .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                        .filter(Field::trySetAccessible)
-                        .forEach(field ->
-                                properties.add(new Property(field.getName(), new AnnotatedField(null, field, null))));
+                properties.addAll(hidden(type, each.getInternalName()));
             }
         }
         Optional.ofNullable(bean.findAnyGetter()).ifPresent(any -> properties.add(new Property(any.getName(), any)));
         return properties;
+    }
+
+    /** Jackson does not see a field that a subclass hides. */
+    private static List<Property> hidden(Class<?> type, String name) {
+        return fieldsOf(type, name).stream()
+                .skip(1)
+                .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                .filter(field -> !Libraries.isStorage(type, field) && field.trySetAccessible())
+                .map(field -> new Property(name, new AnnotatedField(null, field, null)))
+                .toList();
     }
 
     /** Jackson fills a collection that has no setter through its getter. */
@@ -234,36 +264,34 @@ public final class Copies {
         return mapper.getSerializationConfig().introspect(mapper.constructType(type));
     }
 
-    /**
-     * A class whose format comes from a module is judged by its equals, if it has one. It may
-     * belong to a library, whose caches the application cannot mark as transient.
-     */
-    private List<Property> extrasOf(Class<?> type, boolean hasEquals) {
+    /** The equals of a class may leave data out, as when it compares only an id. */
+    private List<Property> extrasOf(Class<?> type, boolean hasWriter) {
         if (isOfJdk(type)) {
             return List.of();
         }
         AnnotatedClass declared =
                 mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
         boolean isCollection = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
-        boolean isNumber = Number.class.isAssignableFrom(type) && !ScalaNumber.class.isAssignableFrom(type);
-        AnnotatedMember value = isCollection ? null : describe(type).findJsonValueAccessor();
+        AnnotatedMember value =
+                isCollection || !hasWriter ? null : describe(type).findJsonValueAccessor();
         List<Property> extras = new ArrayList<>();
-        if (isCollection || isNumber || !hasEquals || value != null || declared.hasAnnotation(JsonSerialize.class)) {
-            for (AnnotatedField each : declared.fields()) {
-                if (isData(each) && each.getAnnotated().trySetAccessible()) {
-                    extras.add(new Property(each.getName(), each));
-                }
+        int kept = 0;
+        for (AnnotatedField each : declared.fields()) {
+            if (isData(type, each) && each.getAnnotated().trySetAccessible()) {
+                kept++;
+                extras.add(new Property(each.getName(), each));
+                extras.addAll(hidden(type, each.getName()));
             }
         }
-        if (value != null && extras.size() < declared.getFieldCount()) {
+        if (value != null && kept < declared.getFieldCount()) {
             // It may come from a field that is left out.
             extras.add(new Property(value.getName(), value));
         }
         return extras;
     }
 
-    private static boolean isData(AnnotatedField field) {
-        return !isOfJdk(field.getDeclaringClass())
+    private static boolean isData(Class<?> type, AnnotatedField field) {
+        return !Libraries.isStorage(type, field.getAnnotated())
                 && !field.isTransient()
                 && !field.hasAnnotation(JsonIgnore.class)
                 && !isLock(field);
@@ -271,10 +299,6 @@ public final class Copies {
 
     private static boolean isLock(AnnotatedField field) {
         return field.getRawType().getPackageName().equals(Lock.class.getPackageName());
-    }
-
-    private static boolean isOfJdk(Class<?> type) {
-        return type.getName().startsWith("java.");
     }
 
     /** Returns the fields of that name, from the class up to its superclasses. */
@@ -310,6 +334,8 @@ public final class Copies {
             order = queue.comparator();
         } else if (collection instanceof PriorityBlockingQueue<?> queue) {
             order = queue.comparator();
+        } else if (collection instanceof scala.collection.SortedOps<?, ?> sorted) {
+            order = sorted.ordering();
         } else {
             order = sortedKeys(collection).map(Spliterator::getComparator).orElse(null);
         }
@@ -461,27 +487,45 @@ public final class Copies {
         }
 
         private @Nullable Change contents(Object original, Object copy, Shape shape) {
+            Object shown = shape.view().apply(original);
+            Supplier<@Nullable Change> inside = shown == original
+                    ? inside(original, copy)
+                    : () -> compare(shown, shapeOf(copy.getClass()).view().apply(copy));
+            if (inside == null) {
+                Change change = ofValue(original, copy, shape);
+                return change != null ? change : besideValue(original, copy, shape);
+            }
+            Change change = ofKind(original, copy, shape);
+            if (change == null) {
+                change = besideElements(original, copy, shape);
+            }
+            return change != null ? change : inside.get();
+        }
+
+        /** Returns what compares the elements, or null unless these are containers of one kind. */
+        private @Nullable Supplier<@Nullable Change> inside(Object original, Object copy) {
             if (original instanceof Collection<?> first && copy instanceof Collection<?> second) {
-                Change change = besideElements(first, second, shape);
-                return change != null ? change : elements(first, second, first instanceof Set);
+                return () -> elements(first, second, first instanceof Set);
             } else if (original instanceof Map<?, ?> first && copy instanceof Map<?, ?> second) {
-                Change change = besideElements(first, second, shape);
-                return change != null ? change : entries(first, second);
+                return () -> entries(first, second);
             } else if (original instanceof Object[] first && copy instanceof Object[] second) {
-                return elements(Arrays.asList(first), Arrays.asList(second), false);
+                return () -> elements(Arrays.asList(first), Arrays.asList(second), false);
             } else if (original instanceof Optional<?> first && copy instanceof Optional<?> second) {
-                return compare(first.orElse(null), second.orElse(null));
+                return () -> compare(first.orElse(null), second.orElse(null));
             } else if (original instanceof AtomicReference<?> first && copy instanceof AtomicReference<?> second) {
-                return compare(first.get(), second.get());
+                return () -> compare(first.get(), second.get());
             } else if (original instanceof Map.Entry<?, ?> first && copy instanceof Map.Entry<?, ?> second) {
-                return elements(
+                return () -> elements(
                         Arrays.asList(first.getKey(), first.getValue()),
                         Arrays.asList(second.getKey(), second.getValue()),
                         false);
             }
-            Change change = ofValue(original, copy, shape);
-            if (change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()) {
-                return change;
+            return null;
+        }
+
+        private @Nullable Change besideValue(Object original, Object copy, Shape shape) {
+            if (shape.extras().isEmpty()) {
+                return null;
             }
             try {
                 // A field that caches the hash is then the same in both.
@@ -489,18 +533,20 @@ public final class Copies {
             } catch (RuntimeException withoutHash) {
                 // Then it has cached none.
             }
-            change = fields(original, copy, shape.extras());
-            return change == null || change.what().endsWith(OWN_FORMAT)
+            Change change = fields(original, copy, shape.extras());
+            return change == null || change.path().isEmpty() || change.what().endsWith(OWN_FORMAT)
                     ? change
                     : new Change(change.path(), change.what() + OWN_FORMAT);
         }
 
         private @Nullable Change besideElements(Object original, Object copy, Shape shape) {
-            Change change = ofKind(original, copy, shape);
-            if (change != null || shape.extras().isEmpty() || original.getClass() != copy.getClass()) {
-                return change;
+            if (shape.extras().isEmpty()) {
+                return null;
+            } else if (original.getClass() != copy.getClass()) {
+                // Nothing tells a field with data from one that stores the elements.
+                return ofClass(original, copy, "declare it with its class, or copy it into a plain collection");
             }
-            change = fields(original, copy, shape.extras());
+            Change change = fields(original, copy, shape.extras());
             return change == null
                     ? null
                     : new Change(
