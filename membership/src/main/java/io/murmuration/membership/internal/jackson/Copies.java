@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.net.URL;
 import java.nio.ByteBuffer;
 import java.time.temporal.Temporal;
@@ -59,6 +60,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.xml.namespace.QName;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +83,10 @@ public final class Copies {
             LinkedHashSet.class,
             Set.class,
             scala.collection.SortedOps.class,
-            scala.collection.SeqMap.class);
+            scala.collection.SeqMap.class,
+            scala.collection.immutable.ListSet.class,
+            scala.collection.mutable.LinkedHashSet.class,
+            scala.collection.Set.class);
 
     /** These give a collection another order, or hide one that its use changes. */
     private static final Set<Class<?>> WRAPPERS = Set.of(
@@ -98,17 +103,23 @@ public final class Copies {
             new IdentityHashMap<>().keySet().spliterator().getClass();
 
     /** A number in a tree of JSON may come back as another class with the same digits. */
-    private static final Comparator<JsonNode> LEAVES = (first, second) -> first.equals(second)
-                    || (first.isNumber() && second.isNumber() && first.asText().equals(second.asText()))
-            ? 0
-            : 1;
+    private static final Comparator<JsonNode> LEAVES = (first, second) -> {
+        boolean areNumbers = first.isNumber() && second.isNumber();
+        boolean isSame = areNumbers ? first.asText().equals(second.asText()) : first.equals(second);
+        return isSame ? 0 : 1;
+    };
 
     private static final String OWN_FORMAT =
-            ". A class with @JsonValue or a serializer must keep each field that is not transient. For a cache in"
-                    + " a class of a library, set @JsonIgnore with a mix-in";
+            ". A class with @JsonValue or a serializer must keep each field that is not transient or @JsonIgnore";
+
+    /** The field that holds an object of Kotlin or of Scala. */
+    private static final Set<String> SINGLETONS = Set.of("INSTANCE", "MODULE$");
 
     /** So many levels of fields go into the hash of an element. */
     private static final int HASHED_LEVELS = 3;
+
+    /** And so many elements of a collection there. */
+    private static final int HASHED_ELEMENTS = 16;
 
     /** An object and its copy, by their identity. */
     private record Pair(Object original, Object copy) {
@@ -134,18 +145,34 @@ public final class Copies {
     /**
      * How the objects of a class are compared.
      *
+     * @param refusal why no copy of it can be trusted; usually null
      * @param properties null unless Jackson writes it field by field
-     * @param needsEquals whether a copy that is not compared field by field must be equal
+     * @param values how it is compared unless it has properties or elements
      * @param kinds the classes that the copy of a collection must have
      * @param extras the fields that a collection or a class with a format of its own may lose
      * @param view shows the elements of a library's container, or else the object itself
      */
     private record Shape(
+            @Nullable String refusal,
             @Nullable List<Property> properties,
-            boolean needsEquals,
+            Values values,
             List<Class<?>> kinds,
             List<Property> extras,
-            UnaryOperator<Object> view) {}
+            UnaryOperator<Object> view,
+            boolean isWrapper) {
+
+        static Shape ofBean(@Nullable String refusal, List<Property> properties) {
+            return new Shape(refusal, properties, Values.FIELDS, List.of(), List.of(), UnaryOperator.identity(), false);
+        }
+    }
+
+    private enum Values {
+        /** Its fields tell all, or it has no equals. */
+        FIELDS,
+        EQUALS,
+        /** Its fields cannot be read, and its equals may leave a time zone out. */
+        EQUALS_AND_TEXT
+    }
 
     /** @param path from the object that was compared to the one that has changed */
     private record Change(String path, String what) {
@@ -194,17 +221,66 @@ public final class Copies {
 
     private Shape inspect(Class<?> type) {
         JsonSerializer<?> writer = writerOf(type);
+        boolean isKnown = Libraries.isKnown(type);
+        AnnotatedClass declared =
+                mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
+        String refusal = isKnown ? null : refusalOf(type, declared);
+        boolean isClosed = !isKnown && !fieldsOf(type).allMatch(Copies::isOpen);
         // The getters of a class such as BitSet do not show its fields.
-        boolean isOpen = !isOfJdk(type) || Throwable.class.isAssignableFrom(type);
-        if (writer instanceof BeanSerializerBase && isOpen) {
-            return new Shape(propertiesOf(type, writer), true, List.of(), List.of(), UnaryOperator.identity());
+        if (writer instanceof BeanSerializerBase
+                && (Throwable.class.isAssignableFrom(type) || !(isKnown || isClosed))) {
+            return Shape.ofBean(refusal, propertiesOf(type, writer));
+        }
+        List<Property> extras = isKnown ? List.of() : extrasOf(type, declared, writer != null);
+        Values values = isClosed ? Values.EQUALS_AND_TEXT : Values.EQUALS;
+        boolean isJudged = writer instanceof BeanSerializerBase || hasEquals(type) || type.isArray();
+        // The equals of a class such as Some fails if its content has none.
+        if (!isJudged || (!extras.isEmpty() && hasAll(extras, type))) {
+            values = Values.FIELDS;
         }
         return new Shape(
+                refusal,
                 null,
-                writer instanceof BeanSerializerBase || hasEquals(type) || type.isArray(),
-                kindsOf(type),
-                extrasOf(type, writer != null),
-                Libraries.viewOf(type).orElse(UnaryOperator.identity()));
+                values,
+                isKnown
+                        ? KINDS.stream()
+                                .filter(kind -> kind.isAssignableFrom(type))
+                                .toList()
+                        : List.of(type),
+                extras,
+                Libraries.viewOf(type).orElse(UnaryOperator.identity()),
+                Libraries.isWrapper(type));
+    }
+
+    private static @Nullable String refusalOf(Class<?> type, AnnotatedClass declared) {
+        for (AnnotatedField each : declared.fields()) {
+            if (each.isTransient()
+                    && !isOfJdk(each.getDeclaringClass())
+                    && !each.hasAnnotation(JsonIgnore.class)
+                    && Libraries.hasSerialForm(type)) {
+                return type.getName() + " may keep data in transient fields; use plain collections and values. If all"
+                        + " such fields are caches, give them @JsonIgnore";
+            }
+        }
+        boolean isSingleton = Stream.of(type.getDeclaredFields())
+                .anyMatch(field -> Modifier.isStatic(field.getModifiers())
+                        && field.getType() == type
+                        && SINGLETONS.contains(field.getName()));
+        return isSingleton && !hasEquals(type)
+                ? "the singleton " + type.getName() + " is read as a second object; use an enum, or give it equals,"
+                        + " as a data object of Kotlin has"
+                : null;
+    }
+
+    /** The superclasses from the JDK have rules of their own. */
+    private static boolean isOpen(Field field) {
+        return isOfJdk(field.getDeclaringClass()) || field.trySetAccessible();
+    }
+
+    private static boolean hasAll(List<Property> properties, Class<?> type) {
+        return fieldsOf(type)
+                .allMatch(field -> properties.stream()
+                        .anyMatch(each -> field.equals(each.member().getMember())));
     }
 
     /** Returns null if only the serializer of its field can write it. */
@@ -246,8 +322,8 @@ public final class Copies {
     private static List<Property> hidden(Class<?> type, String name) {
         return fieldsOf(type, name).stream()
                 .skip(1)
-                .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                .filter(field -> !Libraries.isStorage(type, field) && field.trySetAccessible())
+                .filter(field -> !Modifier.isTransient(field.getModifiers()))
+                .filter(Field::trySetAccessible)
                 .map(field -> new Property(name, new AnnotatedField(null, field, null)))
                 .toList();
     }
@@ -265,19 +341,14 @@ public final class Copies {
     }
 
     /** The equals of a class may leave data out, as when it compares only an id. */
-    private List<Property> extrasOf(Class<?> type, boolean hasWriter) {
-        if (isOfJdk(type)) {
-            return List.of();
-        }
-        AnnotatedClass declared =
-                mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
+    private List<Property> extrasOf(Class<?> type, AnnotatedClass declared, boolean hasWriter) {
         boolean isCollection = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
         AnnotatedMember value =
                 isCollection || !hasWriter ? null : describe(type).findJsonValueAccessor();
         List<Property> extras = new ArrayList<>();
         int kept = 0;
         for (AnnotatedField each : declared.fields()) {
-            if (isData(type, each) && each.getAnnotated().trySetAccessible()) {
+            if (isData(each) && each.getAnnotated().trySetAccessible()) {
                 kept++;
                 extras.add(new Property(each.getName(), each));
                 extras.addAll(hidden(type, each.getName()));
@@ -290,8 +361,8 @@ public final class Copies {
         return extras;
     }
 
-    private static boolean isData(Class<?> type, AnnotatedField field) {
-        return !Libraries.isStorage(type, field.getAnnotated())
+    private static boolean isData(AnnotatedField field) {
+        return !isOfJdk(field.getDeclaringClass())
                 && !field.isTransient()
                 && !field.hasAnnotation(JsonIgnore.class)
                 && !isLock(field);
@@ -301,27 +372,15 @@ public final class Copies {
         return field.getRawType().getPackageName().equals(Lock.class.getPackageName());
     }
 
-    /** Returns the fields of that name, from the class up to its superclasses. */
-    private static List<Field> fieldsOf(Class<?> type, String name) {
+    /** Returns the fields of its objects, from the class up to its superclasses. */
+    private static Stream<Field> fieldsOf(Class<?> type) {
         return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                .filter(field -> name.equals(field.getName()))
-                .toList();
+                .filter(field -> !Modifier.isStatic(field.getModifiers()));
     }
 
-    /** The subclass of a finished collection, such as a cache, has a behavior of its own. */
-    private static List<Class<?>> kindsOf(Class<?> type) {
-        Class<?> parent = type.getSuperclass();
-        while (parent != null && !isOfJdk(parent)) {
-            parent = parent.getSuperclass();
-        }
-        boolean extendsFinished = parent != null
-                && parent.getName().startsWith("java.util.")
-                && !Modifier.isAbstract(parent.getModifiers())
-                && !isOfJdk(type);
-        return extendsFinished
-                ? List.of(type)
-                : KINDS.stream().filter(kind -> kind.isAssignableFrom(type)).toList();
+    private static List<Field> fieldsOf(Class<?> type, String name) {
+        return fieldsOf(type).filter(field -> name.equals(field.getName())).toList();
     }
 
     private static @Nullable Class<?> orderOf(Object collection) {
@@ -339,7 +398,9 @@ public final class Copies {
         } else {
             order = sortedKeys(collection).map(Spliterator::getComparator).orElse(null);
         }
-        return order == null || order.equals(Comparator.naturalOrder()) ? null : order.getClass();
+        return order == null || order.equals(Comparator.naturalOrder()) || Libraries.isNaturalOrder(order)
+                ? null
+                : order.getClass();
     }
 
     /** The JDK's wrappers hide that a set or map is sorted, but its spliterator tells. */
@@ -399,7 +460,11 @@ public final class Copies {
                 return ofClass(original, copy, "declare it as " + kind.getName() + ", or use a plain collection");
             }
         }
-        if (isByIdentity(original)) {
+        Class<?> wrapped = shape.isWrapper() ? Libraries.wrappedBy(original) : Object.class;
+        if (!Libraries.isKnown(wrapped)
+                && (copy.getClass() != original.getClass() || Libraries.wrappedBy(copy) != wrapped)) {
+            return Change.of("the " + wrapped.getName() + " in a wrapper is not stored; wrap a plain collection");
+        } else if (isByIdentity(original)) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
         } else if (mayHideOrder(original) && copy.getClass() != original.getClass()) {
             return ofClass(original, copy, "the wrapper may hide an order, so use a plain collection");
@@ -421,6 +486,9 @@ public final class Copies {
 
     /** The equals of a URL asks a name server, and that of a Date ignores its class. */
     private static boolean isEqual(Object original, Object copy) {
+        if (original instanceof JsonNode tree && copy instanceof JsonNode read) {
+            return tree.equals(LEAVES, read);
+        }
         boolean isAlike = original.getClass() == copy.getClass();
         return original instanceof URL
                 ? isAlike
@@ -438,9 +506,13 @@ public final class Copies {
         boolean isAlike = original.getClass() == copy.getClass();
         if (original instanceof ByteBuffer buffer && buffer.position() > 0) {
             return Change.of("the position of a ByteBuffer is not stored; use an array of bytes");
-        } else if (isEqual(original, copy)) {
-            return null;
-        } else if (original instanceof JsonNode tree && copy instanceof JsonNode read && tree.equals(LEAVES, read)) {
+        } else if (original instanceof QName first
+                && copy instanceof QName second
+                && !first.getPrefix().equals(second.getPrefix())) {
+            return Change.of("the prefix of a QName is not stored; keep it in a field of its own");
+        } else if (isEqual(original, copy)
+                && (shape.values() != Values.EQUALS_AND_TEXT
+                        || original.toString().equals(copy.toString()))) {
             return null;
         } else if (original instanceof Pattern first
                 && copy instanceof Pattern second
@@ -449,7 +521,7 @@ public final class Copies {
         } else if (!isAlike) {
             return ofClass(original, copy, "declare the field, element or key with its class");
         }
-        return shape.needsEquals()
+        return shape.values() != Values.FIELDS
                         || (showsValue(original) && !original.toString().equals(copy.toString()))
                 ? Change.of("the " + original.getClass().getName() + " that is read is not equal to it; give it a"
                         + " format that keeps all of it")
@@ -482,15 +554,17 @@ public final class Copies {
                 return copy instanceof String ? ofClass(original, copy, "declare it as ActorRef") : null;
             }
             Shape shape = shapeOf(original.getClass());
+            if (shape.refusal() != null) {
+                return Change.of(shape.refusal());
+            }
             List<Property> properties = shape.properties();
             return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);
         }
 
         private @Nullable Change contents(Object original, Object copy, Shape shape) {
-            Object shown = shape.view().apply(original);
-            Supplier<@Nullable Change> inside = shown == original
-                    ? inside(original, copy)
-                    : () -> compare(shown, shapeOf(copy.getClass()).view().apply(copy));
+            Supplier<@Nullable Change> inside = inside(
+                    shape.view().apply(original),
+                    shapeOf(copy.getClass()).view().apply(copy));
             if (inside == null) {
                 Change change = ofValue(original, copy, shape);
                 return change != null ? change : besideValue(original, copy, shape);
@@ -527,12 +601,7 @@ public final class Copies {
             if (shape.extras().isEmpty()) {
                 return null;
             }
-            try {
-                // A field that caches the hash is then the same in both.
-                int unused = Objects.hash(original, copy);
-            } catch (RuntimeException withoutHash) {
-                // Then it has cached none.
-            }
+            cacheHashes(original, copy);
             Change change = fields(original, copy, shape.extras());
             return change == null || change.path().isEmpty() || change.what().endsWith(OWN_FORMAT)
                     ? change
@@ -542,9 +611,6 @@ public final class Copies {
         private @Nullable Change besideElements(Object original, Object copy, Shape shape) {
             if (shape.extras().isEmpty()) {
                 return null;
-            } else if (original.getClass() != copy.getClass()) {
-                // Nothing tells a field with data from one that stores the elements.
-                return ofClass(original, copy, "declare it with its class, or copy it into a plain collection");
             }
             Change change = fields(original, copy, shape.extras());
             return change == null
@@ -570,9 +636,10 @@ public final class Copies {
             }
             for (Property each : properties) {
                 int known = trail.size();
-                Change change =
-                        compare(each.member().getValue(original), each.member().getValue(copy));
-                if (change != null) {
+                Object first = each.member().getValue(original);
+                Object second = each.member().getValue(copy);
+                Change change = compare(first, second);
+                if (change != null && !(isSameAmount(first, second) && isEqualValue(original, copy))) {
                     takeBack(known);
                     if (each.member() instanceof AnnotatedField || !hasSameFields(original, copy)) {
                         return change.below("." + each.name());
@@ -582,12 +649,18 @@ public final class Copies {
             return null;
         }
 
+        /** A class of money may normalize the scale of its amount. */
+        private boolean isEqualValue(Object original, Object copy) {
+            return shapeOf(original.getClass()).properties() == null && original.equals(copy);
+        }
+
         /** A method can show the same data in two ways, as in the orders of two hash tables. */
         private boolean hasSameFields(Object original, Object copy) {
             Pair pair = new Pair(original, copy);
             if (!differing.add(pair)) {
                 return false;
             }
+            cacheHashes(original, copy);
             for (AnnotatedField each :
                     describe(original.getClass()).getClassInfo().fields()) {
                 if (!each.getAnnotated().trySetAccessible()) {
@@ -684,6 +757,21 @@ public final class Copies {
         }
     }
 
+    /** A field that caches the hash is then the same in both. */
+    private static void cacheHashes(Object original, Object copy) {
+        try {
+            int unused = Objects.hash(original, copy);
+        } catch (RuntimeException withoutHash) {
+            // Then it has cached none.
+        }
+    }
+
+    private static boolean isSameAmount(@Nullable Object original, @Nullable Object copy) {
+        return original instanceof BigDecimal first
+                && copy instanceof BigDecimal second
+                && first.compareTo(second) == 0;
+    }
+
     private static boolean isInOrder(Object copy) {
         return copy instanceof LinkedHashSet || copy instanceof LinkedHashMap;
     }
@@ -695,8 +783,28 @@ public final class Copies {
 
     /** Is the same for an object and its unchanged copy, also if their class has no equals. */
     private int hash(@Nullable Object value, int levels) {
-        if (value instanceof String || value instanceof Number || value instanceof UUID || value instanceof Temporal) {
+        if (value instanceof String
+                || value instanceof Number
+                || value instanceof UUID
+                || value instanceof Temporal
+                || value instanceof Enum
+                || value instanceof Boolean
+                || value instanceof Character) {
             return value.toString().hashCode();
+        } else if (value instanceof Date) {
+            return value.hashCode();
+        } else if (value != null && value.getClass().isArray() && !(value instanceof Object[])) {
+            return Arrays.deepHashCode(new Object[] {value});
+        } else if (levels > 0 && value instanceof Optional<?> maybe) {
+            return hash(maybe.orElse(null), levels);
+        } else if (levels > 0 && value instanceof Map<?, ?> map) {
+            return 31 * hash(map.keySet(), levels) + hash(map.values(), levels);
+        } else if (levels > 0 && value instanceof Collection<?> all) {
+            // Only a list is sure to come back in its order.
+            return all.stream()
+                    .limit(all instanceof List || all.size() <= HASHED_ELEMENTS ? HASHED_ELEMENTS : 0)
+                    .mapToInt(each -> hash(each, levels - 1))
+                    .reduce(all.size(), Integer::sum);
         }
         List<Property> properties =
                 value == null || levels == 0 ? null : shapeOf(value.getClass()).properties();

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -55,6 +56,16 @@ public final class JsonStates<T> {
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
             return super.findPropertyIgnoralByName(config, annotated).withoutIgnoreUnknown();
+        }
+
+        /** Its fields hold a hash that is wrong in the next process. */
+        @Override
+        public @Nullable Object findValueInstantiator(AnnotatedClass declared) {
+            if (Libraries.isProtobuf(declared.getRawType())) {
+                throw new IllegalArgumentException("a state cannot have the fields of the message " + declared.getName()
+                        + " of Protocol Buffers: store its bytes");
+            }
+            return super.findValueInstantiator(declared);
         }
 
         /** Jackson reports no unknown field of such a class. */

@@ -1,95 +1,116 @@
 package io.murmuration.membership.internal.jackson;
 
-import java.lang.reflect.Field;
+import akka.util.ByteString;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Knows the classes of libraries whose fields hold no data beside their elements or their value.
- * Those fields may differ between an object and its unchanged copy. A class that is missing here is
- * compared by its fields, so the worst result is a refusal.
+ * Names the few classes of libraries that hold nothing beside their elements or their value. Their
+ * fields may differ between an object and its unchanged copy. Any other class must come back with
+ * its class and its fields, so one that is missing here is at worst refused.
  */
 final class Libraries {
 
     /** Their equals covers all data, which they store in several ways. */
-    private static final Pattern VALUES = Pattern.compile(String.join(
-            "|",
-            "scala\\.(math|concurrent\\.duration)\\..*",
-            "com\\.fasterxml\\.jackson\\.databind\\.node\\..*",
-            "com\\.google\\.protobuf\\..*"));
+    private static final Pattern VALUES = anyOf(
+            "scala.math.BigInt", "scala.concurrent.duration.FiniteDuration", "com.fasterxml.jackson.databind.node..*");
 
-    /** Guava's queues have bounds, and Scala's maps may have a default, so these are left out. */
-    private static final Pattern COLLECTIONS = Pattern.compile(String.join(
-            "|",
-            "scala\\.(collection|jdk)\\.(?!.*WithDefault).*",
-            "(kotlin\\.collections|io\\.vavr\\.collection|org\\.pcollections)\\..*",
-            "com\\.google\\.common\\.(collect|primitives)\\.(?!\\w*Queue).*",
-            "org\\.apache\\.commons\\.lang3\\.tuple\\..*"));
+    /** None has a bound, a default or a rule for keys, unless {@link Copies} knows that kind. */
+    private static final Pattern COLLECTIONS = anyOf(
+            "scala.collection.(?!convert|.*WithDefault|.*PriorityQueue).*",
+            "scala.Tuple\\d.*",
+            "kotlin.collections.(Empty(List|Set|Map)|ArrayDeque|builders..*)",
+            "kotlin.enums..*",
+            "io.vavr.collection.(List\\$.*|Vector|Array|HashSet|HashMap)",
+            "org.pcollections.(TreePVector|HashPMap|MapPSet)",
+            "com.google.common.collect.(Regular|Singleton|JdkBacked)?Immutable"
+                    + "(List|AsList|Collection|(Sorted|Enum)?Set|(Sorted|Enum|Bi)?Map|MapKeySet|MapValues|Entry)"
+                    + "(\\$.*)?",
+            "com.google.protobuf.\\w*List.*",
+            "org.apache.commons.lang3.tuple..*");
 
-    /** The method of an interface that shows its elements as a collection of the JDK. */
-    private record View(String owner, String method) {}
+    private static final Pattern WRAPPERS =
+            anyOf("java.util.Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap|AsLIFOQueue).*");
 
-    /** The first one that fits counts. */
-    private static final List<View> VIEWS = List.of(
-            new View("com.google.common.collect.Multimap", "asMap"),
-            new View("com.google.common.collect.Table", "rowMap"),
-            new View("io.vavr.collection.Map", "toJavaMap"),
-            new View("io.vavr.collection.Set", "toJavaSet"),
-            new View("io.vavr.collection.Traversable", "toJavaList"));
+    private static final Set<String> SERIAL_FORMS = Set.of("writeObject", "writeReplace", "writeExternal");
 
     private Libraries() {}
 
-    /** Returns whether objects of that type are judged well without that field. */
-    static boolean isStorage(Class<?> type, Field field) {
-        Class<?> owner = field.getDeclaringClass();
-        return isOfJdk(owner)
-                || VALUES.matcher(owner.getName()).matches()
-                || isGenerated(type)
-                || (COLLECTIONS.matcher(owner.getName()).matches() && hasElements(type));
+    private static Pattern anyOf(String... names) {
+        return Pattern.compile(String.join("|", names));
     }
 
     static boolean isOfJdk(Class<?> type) {
         return type.getName().startsWith("java.");
     }
 
-    /** The class of a message of Protocol Buffers is final, and comes from its compiler. */
-    private static boolean isGenerated(Class<?> type) {
+    /** Returns whether it is judged well without its fields. */
+    static boolean isKnown(Class<?> type) {
+        return isOfJdk(type)
+                || type.isArray()
+                || VALUES.matcher(type.getName()).matches()
+                || COLLECTIONS.matcher(type.getName()).matches()
+                || ByteString.class.isAssignableFrom(type)
+                || isProtobuf(type);
+    }
+
+    static boolean isProtobuf(Class<?> type) {
         return supertype(type, "com.google.protobuf.MessageLite").isPresent();
     }
 
-    private static boolean hasElements(Class<?> type) {
-        return Stream.of(Collection.class, Map.class, Map.Entry.class).anyMatch(kind -> kind.isAssignableFrom(type))
-                || viewOf(type).isPresent();
+    static boolean isNaturalOrder(Object comparator) {
+        return comparator.getClass().getName().equals("com.google.common.collect.NaturalOrdering");
     }
 
-    /** Returns what shows the elements of a container that has none of the JDK's interfaces. */
+    /** A class that gives Java's serialization a form of its own may keep data in transient fields. */
+    static boolean hasSerialForm(Class<?> type) {
+        return Stream.<Class<?>>iterate(type, each -> !isOfJdk(each), Class::getSuperclass)
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+                .anyMatch(method -> SERIAL_FORMS.contains(method.getName()));
+    }
+
+    /** Returns what shows the elements of a known container that has none of the JDK's interfaces. */
     static Optional<UnaryOperator<Object>> viewOf(Class<?> type) {
-        if (scala.collection.Iterable.class.isAssignableFrom(type)) {
+        if (!COLLECTIONS.matcher(type.getName()).matches()) {
+            return Optional.empty();
+        } else if (scala.collection.Iterable.class.isAssignableFrom(type)
+                || type.getName().startsWith("scala.Tuple")) {
             return Optional.of(Libraries::ofScala);
         }
-        return VIEWS.stream()
-                .flatMap(view -> supertype(type, view.owner()).stream()
-                        .flatMap(owner -> Stream.of(owner.getMethods()))
-                        .filter(each -> each.getName().equals(view.method()) && each.getParameterCount() == 0))
-                .findFirst()
+        return vavr(type, "Map", "toJavaMap")
+                .or(() -> vavr(type, "Set", "toJavaSet"))
+                .or(() -> vavr(type, "Seq", "toJavaList"))
                 .map(method -> container -> call(method, container));
     }
 
     private static Object ofScala(Object container) {
         if (container instanceof scala.collection.Map<?, ?> map) {
             return CollectionConverters.asJava(map);
+        } else if (container instanceof scala.collection.Set<?> set) {
+            return CollectionConverters.asJava(set);
+        } else if (container instanceof scala.collection.Iterable<?> all) {
+            return CollectionConverters.asJavaCollection(all);
         }
-        return container instanceof scala.collection.Set<?> set
-                ? CollectionConverters.asJava(set)
-                : CollectionConverters.asJavaCollection((scala.collection.Iterable<?>) container);
+        return CollectionConverters.asJava(
+                ((scala.Product) container).productIterator().toList());
+    }
+
+    private static Optional<Method> vavr(Class<?> type, String kind, String method) {
+        return supertype(type, "io.vavr.collection." + kind).stream()
+                .flatMap(owner -> Stream.of(owner.getMethods()))
+                .filter(each -> each.getName().equals(method) && each.getParameterCount() == 0)
+                .findFirst();
     }
 
     private static Object call(Method method, Object container) {
@@ -108,5 +129,42 @@ final class Libraries {
                         .filter(Objects::nonNull)
                         .flatMap(each -> supertype(each, name).stream())
                         .findFirst();
+    }
+
+    static boolean isWrapper(Class<?> type) {
+        return WRAPPERS.matcher(type.getName()).matches();
+    }
+
+    /** Returns the class of the collection in a wrapper of the JDK, or that of its serial form. */
+    static Class<?> wrappedBy(Object wrapper) {
+        try (Unwrapping stream = new Unwrapping()) {
+            stream.writeObject(wrapper);
+            return Objects.requireNonNullElse(stream.wrapped, wrapper.getClass());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Only this hook shows what a wrapper wraps. The stream goes no deeper, and keeps no bytes. */
+    private static final class Unwrapping extends ObjectOutputStream {
+
+        @Nullable
+        Class<?> wrapped;
+
+        Unwrapping() throws IOException {
+            super(OutputStream.nullOutputStream());
+            enableReplaceObject(true);
+        }
+
+        @Override
+        protected @Nullable Object replaceObject(@Nullable Object next) {
+            if (next == null || wrapped != null) {
+                return null;
+            } else if (isWrapper(next.getClass())) {
+                return next;
+            }
+            wrapped = next.getClass();
+            return null;
+        }
     }
 }

@@ -516,6 +516,7 @@ class CopiesTest {
                 new Copied(withoutEquals(20, i -> "seat " + i)),
                 new Hashes(withoutEquals(20, i -> List.of(i / 2))),
                 new Hashes(withoutEquals(20_000, i -> i)),
+                new Hashes(withoutEquals(20_000, i -> Map.of("n", List.of(i)))),
                 people.get(0));
     }
 

@@ -1,22 +1,22 @@
 package io.murmuration.membership.internal.jackson;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static scala.jdk.javaapi.CollectionConverters.asScala;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.EvictingQueue;
-import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashBiMap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSetMultimap;
-import com.google.common.collect.ImmutableTable;
-import com.google.common.collect.Multimap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Range;
-import com.google.common.collect.Table;
+import com.google.protobuf.Timestamp;
 import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.AbstractMap;
@@ -26,9 +26,13 @@ import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import javax.xml.datatype.DatatypeFactory;
+import javax.xml.namespace.QName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -125,14 +129,48 @@ class LibrariesTest {
         }
     }
 
+    /** As an object of Kotlin. */
+    static class Open {
+        static final Open INSTANCE = new Open();
+    }
+
+    static final class Money {
+        final BigDecimal amount;
+
+        Money(String amount) {
+            this.amount = new BigDecimal(amount);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Money money && money.amount.compareTo(amount) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return amount.intValue();
+        }
+    }
+
+    record Loans(ArrayListMultimap<String, String> value) {}
+
+    record Times(Set<Timestamp> value) {}
+
+    private static scala.collection.immutable.Map<Integer, Object> scalaMap(Object value) {
+        return new scala.collection.immutable.Map.Map1<>(1, value);
+    }
+
+    private static Object calendar(String text) {
+        return DatatypeFactory.newDefaultInstance().newXMLGregorianCalendar(text);
+    }
+
     private static final Ticket NOTED = new Ticket("call back");
     private static final Ticket BARE = new Ticket("");
 
     private static Copies copies(SimpleModule module) {
         for (Class<?> type : List.of(
                 Ticket.class,
-                Multimap.class,
-                Table.class,
+                Money.class,
                 Range.class,
                 FiniteDuration.class,
                 scala.Option.class,
@@ -146,7 +184,7 @@ class LibrariesTest {
     static Stream<Arguments> changed() {
         return Stream.of(
                 Arguments.of(NOTED, BARE, ".note"),
-                Arguments.of(NOTED, BARE, "mix-in"),
+                Arguments.of(NOTED, BARE, "@JsonIgnore"),
                 Arguments.of(new Hiding("call back"), new Hiding(""), ".note"),
                 Arguments.of(new Urgent(), BARE, "@JsonSubTypes"),
                 Arguments.of(new Price(), BigDecimal.ONE, "with its class"),
@@ -156,15 +194,28 @@ class LibrariesTest {
                 Arguments.of(new Versioned(5), new Versioned(0), ".version"),
                 Arguments.of(EvictingQueue.create(5), new LinkedList<>(), "plain collection"),
                 Arguments.of(Range.atLeast(NOTED), Range.atLeast(BARE), ".note"),
-                Arguments.of(ImmutableListMultimap.of(1, NOTED), ImmutableListMultimap.of(1, BARE), ".note"),
-                Arguments.of(ImmutableSetMultimap.of(1, 2), ImmutableListMultimap.of(1, 2), "java.util.Set"),
-                Arguments.of(ImmutableTable.of(1, 2, NOTED), ImmutableTable.of(1, 2, BARE), ".note"),
+                Arguments.of(ImmutableListMultimap.of(1, 2), ImmutableListMultimap.of(1, 2), "transient fields"),
+                Arguments.of(HashBiMap.create(), new HashMap<>(), "transient fields"),
+                Arguments.of(Collections.unmodifiableList(new Page()), List.of("a"), "in a wrapper"),
+                Arguments.of(
+                        Collections.synchronizedMap(Collections.unmodifiableMap(HashBiMap.create())),
+                        Map.of(),
+                        "in a wrapper"),
+                Arguments.of(Open.INSTANCE, new Open(), "singleton"),
+                Arguments.of(calendar("2027-03-01T00:30:00+02:00"), calendar("2027-02-28T22:30:00Z"), "not equal"),
+                Arguments.of(new QName("shop", "order", "s"), new QName("shop", "order"), "prefix"),
+                Arguments.of(
+                        new DecimalNode(new BigDecimal("10.50")), new DecimalNode(new BigDecimal("10.5")), "not equal"),
+                Arguments.of(
+                        scala.collection.immutable.ListSet.from(asScala(List.of(1))),
+                        asScala(List.of(1)).toSet(),
+                        "ListSet"),
                 Arguments.of(scala.Option.apply(NOTED), scala.Option.apply(BARE), ".note"),
                 Arguments.of(
                         asScala(List.of(NOTED)).toList(), asScala(List.of(BARE)).toList(), "[0].note"),
                 Arguments.of(asScala(List.of(5L)).toList(), asScala(List.of(5)).toList(), "java.lang.Long"),
-                Arguments.of(asScala(Map.of(1, NOTED)), asScala(Map.of(1, BARE)), ".note"),
-                Arguments.of(asScala(Map.of(1, 2)).withDefaultValue(0), asScala(Map.of(1, 2)), "plain collection"));
+                Arguments.of(scalaMap(NOTED), scalaMap(BARE), ".note"),
+                Arguments.of(scalaMap(2).withDefaultValue(0), scalaMap(2), "with its class"));
     }
 
     @ParameterizedTest(name = "{index}: {2}")
@@ -180,10 +231,12 @@ class LibrariesTest {
                 Arguments.of(NOTED, new Ticket("call back")),
                 Arguments.of(ImmutableList.of(1, 2, 3).subList(1, 3), new ArrayList<>(List.of(2, 3))),
                 Arguments.of(ImmutableMap.of(1, 2, 3, 4), new HashMap<>(Map.of(1, 2, 3, 4))),
-                Arguments.of(
-                        ImmutableListMultimap.of(1, 2, 1, 3),
-                        ArrayListMultimap.create(ImmutableListMultimap.of(1, 2, 1, 3))),
-                Arguments.of(ImmutableTable.of(1, 2, 3), HashBasedTable.create(ImmutableTable.of(1, 2, 3))),
+                Arguments.of(Collections.unmodifiableList(ImmutableList.of(1, 2)), List.of(1, 2)),
+                Arguments.of(Collections.unmodifiableList(new Page()), Collections.unmodifiableList(new Page())),
+                Arguments.of(ImmutableSortedSet.of(1, 2), new TreeSet<>(List.of(1, 2))),
+                Arguments.of(scala.Option.apply(new byte[] {1}), scala.Option.apply(new byte[] {1})),
+                Arguments.of(new scala.Tuple2$mcII$sp(1, 2), new scala.Tuple2<>(1, 2)),
+                Arguments.of(new Money("1E+1"), new Money("10")),
                 Arguments.of(Range.closed(1, 5), Range.closed(1, 5)),
                 Arguments.of(asScala(many).toList(), asScala(many).toVector()),
                 Arguments.of(new FiniteDuration(60, TimeUnit.SECONDS), new FiniteDuration(1, TimeUnit.MINUTES)),
@@ -194,6 +247,22 @@ class LibrariesTest {
     @MethodSource("kept")
     void theStorageOfAKnownLibraryMayDiffer(Object original, Object copy) {
         assertThat(copies(new SimpleModule()).change(original, copy)).isEmpty();
+    }
+
+    @Test
+    void aStateThatJacksonWouldWriteWithoutItsElementsIsRefused() {
+        Loans state = new Loans(ArrayListMultimap.create(ImmutableListMultimap.of("ann", "book")));
+
+        assertThatThrownBy(() -> new JsonStates<>(Loans.class).write(state))
+                .hasMessageContaining("Loans.value")
+                .hasMessageContaining("transient fields");
+    }
+
+    @Test
+    void aStateWithTheCachedHashOfProtocolBuffersIsRefused() {
+        Times state = new Times(Set.of(Timestamp.newBuilder().setSeconds(5).build()));
+
+        assertThatThrownBy(() -> new JsonStates<>(Times.class).write(state)).hasMessageContaining("store its bytes");
     }
 
     @Test
