@@ -108,6 +108,7 @@ final class Watchdog implements AutoCloseable {
               done
             }
             sweep() {
+              kill -s STOP $program $(marked)
               known="$program $(seen)"
               kill -s STOP $known
               end $known $(marked)
