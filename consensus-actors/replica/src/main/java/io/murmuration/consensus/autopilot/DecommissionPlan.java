@@ -147,6 +147,30 @@ public final class DecommissionPlan {
         return leads ? new Step(Deed.TRANSFER, heirs.get(0)) : new Step(Deed.REMOVE, leaver.replica());
     }
 
+    /**
+     * Returns the voters that the group needs after this step. A leader counts a dead replica as
+     * present for about a second, so a majority of these must first {@linkplain #isSafe answer}.
+     */
+    public static List<ReplicaStatus> votersAfter(GroupStatus status, Leaver leaver, Step step) {
+        return status.replicas().stream()
+                .filter(each -> {
+                    long id = each.address().replica();
+                    boolean votes = !each.role().equals("learner");
+                    return step.deed() == Deed.PROMOTE
+                            ? votes || id == step.replica()
+                            : votes && id != (step.deed() == Deed.REMOVE ? step.replica() : leaver.replica());
+                })
+                .toList();
+    }
+
+    /** Returns whether those that have answered are a majority of these voters. */
+    public static boolean isSafe(List<ReplicaStatus> voters, Set<Long> answered) {
+        long present = voters.stream()
+                .filter(each -> answered.contains(each.address().replica()))
+                .count();
+        return present > voters.size() / 2;
+    }
+
     private static boolean hasNewcomers(GroupStatus status, Set<Long> live) {
         Set<Long> coming = new TreeSet<>(live);
         status.replicas().forEach(each -> coming.remove(each.address().replica()));

@@ -3,6 +3,7 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.testkit.cluster.Platform.Instance;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +37,8 @@ class GroupsSimulationTest {
     /** Among them are the times after which a log is given, and a leaving voter gives up. */
     private static final int[] PAUSES_MILLIS = {0, 100, 1_000, 6_000, 15_000, 31_000};
 
+    private static final String VOLUMES = "expect = 3\ninitial-members = [node-1, node-2, node-3]";
+
     private static final Duration UNTIL_GIVEN = Duration.ofSeconds(30);
 
     @TempDir
@@ -65,7 +68,13 @@ class GroupsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void soDoesOneOnVolumes(long seed) {
-        play(seed, "expect = 3\ninitial-members = [node-1, node-2, node-3]", true, Run::play);
+        play(seed, VOLUMES, true, Run::play);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void aClusterShrinksToOneNodeAndNoDecommissionCostsItsMajority(long seed) {
+        play(seed, VOLUMES, true, Run::shrink);
     }
 
     private static void play(long seed, String settings, boolean hasVolumes, ThrowingConsumer<Run> script) {
@@ -145,6 +154,79 @@ class GroupsSimulationTest {
             }
             platform.running.forEach(this::run);
             platform.await("all read the group", () -> platform.running.stream().allMatch(this::reads));
+        }
+
+        void shrink() {
+            platform.start(3).forEach(this::run);
+            Instance last = some().get(0);
+            platform.pass(UNTIL_GIVEN);
+            write(last);
+            if (random.nextBoolean()) {
+                decommissionBesideCrash(last);
+            }
+            if (random.nextBoolean()) {
+                crash(List.copyOf(platform.running));
+            }
+            Instance stays = some().get(0);
+            for (Instance each : List.copyOf(platform.running)) {
+                if (each != stays) {
+                    remove(each, stays);
+                    platform.running.forEach(this::run);
+                    pause();
+                    write(stays);
+                }
+            }
+            platform.await("the last one reads the group", () -> reads(stays));
+            assertThat(acknowledged).as("acknowledged writes").isPositive();
+        }
+
+        /** The leader has not missed the crashed one yet. */
+        private void decommissionBesideCrash(Instance stays) {
+            List<Instance> others =
+                    platform.running.stream().filter(each -> each != stays).toList();
+            note("crash and decommission", others);
+            platform.crash(others.subList(0, 1));
+            platform.pass(Duration.ofMillis(random.nextInt(200)));
+            assertThat(decommissions(others.get(1)))
+                    .as("a decommission that leaves no majority")
+                    .isFalse();
+            platform.await(
+                    "the others go on",
+                    () -> reads(stays) && answer(stays.coordination.kv().put("a", "1")) != null);
+            run(platform.restart(others.get(0)));
+            settle();
+            platform.pass(UNTIL_GIVEN);
+        }
+
+        private void remove(Instance leaver, Instance stays) {
+            if (platform.running.size() < 3 || random.nextBoolean()) {
+                note("decommission", List.of(leaver));
+                if (!decommissions(leaver)) {
+                    // A voter that does not run the group is no part of its majority.
+                    platform.running.forEach(this::run);
+                    platform.await("it is decommissioned", () -> decommissions(leaver));
+                }
+                platform.crash(List.of(leaver));
+                return;
+            }
+            note("lose", List.of(leaver));
+            long replica = platform.status().replicas().stream()
+                    .map(ReplicaStatus::address)
+                    .filter(each -> each.node().equals(leaver.name()))
+                    .findFirst()
+                    .orElseThrow()
+                    .replica();
+            platform.crash(List.of(leaver));
+            platform.await(
+                    "it is removed",
+                    () -> answer(stays.coordination.admin().remove(replica).thenApply(done -> true)) != null);
+        }
+
+        private boolean decommissions(Instance leaver) {
+            return answer(leaver.coordination
+                            .decommission(Duration.ofSeconds(6))
+                            .thenApply(done -> true))
+                    != null;
         }
 
         private void step() {

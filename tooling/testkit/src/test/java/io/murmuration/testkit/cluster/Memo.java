@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /** A state machine that keeps the last text it received. */
 final class Memo implements Replicated.Machine<String, String> {
 
-    static final Replicated<String, String> REPLICATED = Replicated.of("memo", Memo::new, new Replicated.Codec<>() {
+    private static final Replicated.Codec<String, String> CODEC = new Replicated.Codec<>() {
         @Override
         public byte[] encode(String command) {
             return command.getBytes(StandardCharsets.UTF_8);
@@ -26,9 +26,15 @@ final class Memo implements Replicated.Machine<String, String> {
         public String decodeAnswer(byte[] answer) {
             return decode(answer);
         }
-    });
+    };
+
+    static final Replicated<String, String> REPLICATED = named("memo");
 
     private String last = "";
+
+    static Replicated<String, String> named(String name) {
+        return Replicated.of(name, Memo::new, CODEC);
+    }
 
     @Override
     public String apply(String command) {

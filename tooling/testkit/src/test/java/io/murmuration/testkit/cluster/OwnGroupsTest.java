@@ -247,6 +247,89 @@ class OwnGroupsTest {
     }
 
     @Test
+    void aLearnerThatHasJustCrashedIsNotPromoted() {
+        String oneVotes = "murmuration.consensus { expect = 1, initial-members = [node-1], autopilot.voters = 1 }";
+        try (Cluster cluster = Cluster.start(new ClusterSettings(2, 1, oneVotes))) {
+            Coordination voter = cluster.node(1).coordination();
+            cluster.time().advance(Duration.ofSeconds(5));
+            cluster.faults().crash(cluster.node(2));
+
+            assertThatThrownBy(() -> cluster.await(voter.decommission(Duration.ofSeconds(10))))
+                    .hasMessageContaining("start another node first");
+            cluster.await(voter.kv().put("a", "1"));
+        }
+    }
+
+    @Test
+    void aDecommissionThatAGroupRefusesNamesItAndLeavesTheStoreAlone() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            ReplicatedGroup<String, String> group =
+                    cluster.node(1).coordination().run(Memo.REPLICATED);
+            cluster.node(2).coordination().run(Memo.REPLICATED);
+            cluster.await("two vote", () -> voters(cluster, group).size() == 2);
+            Coordination leaver = cluster.node(1).coordination();
+            cluster.faults().crash(cluster.node(2));
+            cluster.faults().restart(cluster.node(2));
+
+            assertThatThrownBy(() -> cluster.await(leaver.decommission(Duration.ofSeconds(1))))
+                    .hasMessageContaining("group 'memo'");
+            assertThat(cluster.await(leaver.admin().status()).replicas())
+                    .extracting(ReplicaStatus::role)
+                    .containsExactlyInAnyOrder("leader", "voter", "voter");
+        }
+    }
+
+    @Test
+    void manyIdleGroupsAreGivenAtOnce() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Node leaving = cluster.node(3);
+            for (int i = 0; i < 20; i++) {
+                cluster.await(
+                        leaving.coordination().run(Memo.named("memo-" + i)).apply("kept"));
+            }
+            cluster.faults().crash(leaving);
+            cluster.faults().restart(leaving);
+
+            CompletionStage<Void> done = leaving.coordination().decommission(Duration.ofSeconds(5));
+            cluster.time().advance(Duration.ofSeconds(5));
+
+            assertThat(done).isCompleted();
+        }
+    }
+
+    @Test
+    void anIdleLogIsOfferedToAStoreWithoutAMajorityOnlyForThePatience() {
+        try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
+            Node leaving = cluster.node(3);
+            cluster.await(leaving.coordination().run(Memo.REPLICATED).apply("kept"));
+            cluster.faults().crash(leaving);
+            cluster.faults().restart(leaving);
+            cluster.nodes().subList(0, 2).forEach(cluster.faults()::crash);
+
+            CompletionStage<Void> done = leaving.coordination().decommission(Duration.ofSeconds(2));
+            cluster.time().advance(Duration.ofSeconds(8));
+
+            assertThat(done).isCompletedExceptionally();
+            assertThatThrownBy(() -> cluster.await(done))
+                    .hasMessageContaining("[memo]")
+                    .hasMessageNotContaining("make room");
+        }
+    }
+
+    @Test
+    void aVoterThatIsDecommissionedWhileItStartsGivesUpItsVote() {
+        try (Platform platform = new Platform("expect = 3\ninitial-members = [node-1, node-2, node-3]")) {
+            Platform.Instance voter = platform.start(3).get(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            platform.crash(List.of(voter));
+
+            platform.await(platform.restart(voter).coordination.decommission(Duration.ofSeconds(20)));
+
+            assertThat(platform.voters()).containsExactlyInAnyOrder("node-1", "node-2");
+        }
+    }
+
+    @Test
     void aNodeThatIsDecommissionedGivesUpItsVoteInAGroupThatItDoesNotRun() {
         try (Cluster cluster = Cluster.start(ClusterSettings.of(3))) {
             ReplicatedGroup<String, String> group = runOnAll(cluster);

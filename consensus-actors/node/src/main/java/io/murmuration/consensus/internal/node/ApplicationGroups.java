@@ -21,6 +21,7 @@ import io.murmuration.consensus.log.SegmentedLog;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consensus.wire.GroupId;
+import io.murmuration.membership.Surroundings;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +63,6 @@ final class ApplicationGroups {
     /** The application has this long to run a group whose log the node has. */
     private static final Duration UNUSED = Duration.ofSeconds(30);
 
-    private static final int TRIES_TO_GIVE = 5;
     private static final int LOOKS_UNTIL_GIVEN = 5;
     private static final int LOOKS_UNTIL_TOLD = 20;
     private static final int LOOKS_UNTIL_TIDIED = 60;
@@ -91,6 +91,9 @@ final class ApplicationGroups {
 
     /** Whether the node has taken the last state of its groups, and starts none any more. */
     private boolean ended;
+
+    /** Why the store has last refused a log, since a decommission has begun. */
+    private @Nullable CoordinationException refusal;
 
     ApplicationGroups(
             ReplicaHost host,
@@ -499,31 +502,42 @@ final class ApplicationGroups {
      *
      * @param kept those whose logs the store has refused
      * @param led this node's replicas in those with a leader, which need no log but count its vote
+     * @param advice what to do about the kept ones
      */
-    record Idle(List<String> kept, Map<String, Long> led) {}
+    record Idle(List<String> kept, Map<String, Long> led, String advice) {}
 
-    /** Gives those logs now, and completes in the actor. */
-    CompletionStage<Idle> parkIdle() {
+    /** Gives those logs now, and completes in the actor. It tries again for that long. */
+    CompletionStage<Idle> parkIdle(Duration patience) {
+        long untilNanos = nowNanos() + patience.toNanos();
         return when(busy::isEmpty).thenCompose(none -> {
             List<String> idle = withLogs().stream()
                     .filter(name -> host.hosted(name) == null)
                     .toList();
             busy.addAll(idle);
+            refusal = null;
             List<String> kept = new ArrayList<>(idle);
             Map<String, Long> led = new TreeMap<>();
             CompletionStage<?> all = CompletableFuture.completedStage(true);
             for (String name : idle) {
-                all = all.thenCompose(before -> isLed(name))
+                // Each group without a leader takes a second to show that.
+                CompletionStage<Boolean> asked = isLed(name);
+                all = all.thenCombineAsync(asked, (before, isLed) -> isLed, actor)
                         .thenCompose(isLed -> isLed
                                 ? withLog(name, () -> logs.replicaOf(name))
                                         .thenAccept(id -> led.put(name, id))
                                         .thenApply(noted -> true)
-                                : lastState(name).thenCompose(state -> give(state, contentOf(state), TRIES_TO_GIVE)))
+                                : lastState(name).thenCompose(state -> give(state, untilNanos)))
                         .handleAsync((isDone, failure) -> failure == null && isDone && kept.remove(name), actor);
             }
             return all.thenApply(last -> {
                 idle.forEach(busy::remove);
-                return new Idle(kept, led);
+                CoordinationException why = refusal;
+                return new Idle(
+                        kept,
+                        led,
+                        why == null || why.reason() == Reason.QUOTA
+                                ? "make room in the store, or run the groups on that node"
+                                : String.valueOf(why.getMessage()));
             });
         });
     }
@@ -592,11 +606,24 @@ final class ApplicationGroups {
     }
 
     /** Other voters may give their logs at the same moment, and one of them wins each time. */
-    private CompletionStage<Boolean> give(State state, byte[] content, int tries) {
-        return give(state, content)
-                .thenCompose(isDone -> isDone || tries == 1
-                        ? CompletableFuture.completedStage(isDone)
-                        : give(state, content, tries - 1));
+    private CompletionStage<Boolean> give(State state, long untilNanos) {
+        if (refusal != null && nowNanos() - untilNanos >= 0) {
+            return CompletableFuture.completedStage(state.log().replica() == 0);
+        }
+        return give(state, contentOf(state)).thenCompose(isDone -> {
+            CoordinationException why = refusal;
+            boolean isFull = why != null && why.reason() == Reason.QUOTA;
+            if (isDone || isFull || nowNanos() - untilNanos >= 0) {
+                return CompletableFuture.completedStage(isDone);
+            }
+            CompletableFuture<Boolean> paused = new CompletableFuture<>();
+            after(SOON, () -> paused.complete(true));
+            return paused.thenCompose(later -> give(state, untilNanos));
+        });
+    }
+
+    private long nowNanos() {
+        return Surroundings.of(context.getSystem()).nowNanos();
     }
 
     private static boolean given(ParkedGroup now) {
@@ -613,6 +640,7 @@ final class ApplicationGroups {
             LOG.info("log not given to the store yet, will retry: group={} reason={}", name, cause.toString());
             return CompletableFuture.completedStage(false);
         }
+        refusal = refused;
         if (loggedReasons.add(name + " given " + refused.reason())) {
             LOG.error(
                     "the store has not taken the log of this group, so the group depends on the files of this node;"

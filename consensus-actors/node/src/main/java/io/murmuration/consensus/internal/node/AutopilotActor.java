@@ -60,6 +60,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
             ReplicaAddress self,
             ActorRef<RaftActor.Command> replica,
             Supplier<List<String>> votersOfStore,
+            Supplier<List<String>> nodesOfStore,
             Consumer<CoordinationEvent.Autopilot> events) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AutopilotActor.class);
@@ -122,6 +123,11 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
     @Override
     public List<String> votersOfStore() {
         return isStore ? List.of() : parts.votersOfStore().get();
+    }
+
+    @Override
+    public List<String> nodesOfStore() {
+        return parts.nodesOfStore().get();
     }
 
     @Override

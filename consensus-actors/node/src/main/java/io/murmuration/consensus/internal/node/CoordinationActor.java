@@ -15,11 +15,14 @@ import io.murmuration.consensus.CoordinationEvent.Joined;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.Premises;
 import io.murmuration.consensus.Replicated;
+import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.Part;
+import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
@@ -168,6 +171,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable VoterNode voter;
 
     private @Nullable ClientNode clientNode;
+
+    /** The node was decommissioned before it had a replica, and removes one that it gets. */
+    private Decommission.@Nullable Request dueDecommission;
 
     /** Whether the node was told to stop. */
     private boolean leaves;
@@ -397,6 +403,10 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         ReplicaHost hosts = hosts();
         if (hosts != null) {
             hosts.tick();
+            if (dueDecommission != null && runsStore()) {
+                hosts.on(dueDecommission);
+                dueDecommission = null;
+            }
         }
         if (!contacts().isEmpty() || !news.log.isSettled() || (hosts != null && hosts.isJoining())) {
             wantTick();
@@ -532,7 +542,12 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onReplicaHostCommand(ReplicaHostCommand command) {
         ReplicaHost hosts = hosts();
-        if (hosts == null) {
+        if (command instanceof Decommission.Request request && !runsStore() && hasReplicaOnVolume()) {
+            decommissionAfterStart(request);
+        } else if (hosts == null) {
+            if (command instanceof Decommission.Request request && voter != null) {
+                dueDecommission = new Decommission.Request(request.patience(), true, new CompletableFuture<>());
+            }
             ReplicaHost.answerWithoutReplicas(command);
         } else {
             hosts.on(command);
@@ -542,6 +557,39 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
             voter.life.replicasChanged();
         }
         return this;
+    }
+
+    private boolean runsStore() {
+        ReplicaHost hosts = hosts();
+        return hosts != null && hosts.hosted(Coordination.STORE) != null;
+    }
+
+    /** The others count on such a replica, also while it does not run. */
+    private boolean hasReplicaOnVolume() {
+        if (settings.isTransient() || settings.role() != CoordinationSettings.Role.VOTER) {
+            return false;
+        } else if (directory != null) {
+            return !directory.isInHeap() && !(directory.standing() instanceof Standing.Empty);
+        }
+        return !settings.storage().memory()
+                && !settings.storage().dataDir().isEmpty()
+                && NodeDirectory.hasReplica(settings.storage().path(), any -> true);
+    }
+
+    private void decommissionAfterStart(Decommission.Request request) {
+        Duration left = request.patience().minus(TICK);
+        if (leaves || news.hasFailed() || left.isNegative()) {
+            request.done()
+                    .completeExceptionally(CoordinationException.refused(
+                            Reason.UNAVAILABLE,
+                            "the replica of this node does not run, so it is not removed: try again when it does, or"
+                                    + " stop the node and use `raft remove`"));
+            return;
+        }
+        if (!started) {
+            var unused = Coordination.get(getContext().getSystem()).start();
+        }
+        after(TICK, () -> onReplicaHostCommand(new Decommission.Request(left, request.lastMayGo(), request.done())));
     }
 
     private Behavior<Command> onLeave(Leave leave) {

@@ -11,11 +11,14 @@ import io.murmuration.consensus.autopilot.DecommissionPlan.Silence;
 import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.client.GroupClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,7 @@ public final class Decommission {
      */
     private static final Duration GONE_AFTER = Duration.ofSeconds(2);
 
+    private final String name;
     private final GroupClient groupClient;
     private final GroupAdmin group;
     private final Supplier<Leaver> leaver;
@@ -57,7 +61,13 @@ public final class Decommission {
      * @param lastReplica the error if the last live replica of the group must stay
      */
     Decommission(
-            GroupClient groupClient, Supplier<Leaver> leaver, Duration patience, Ending ending, String lastReplica) {
+            String name,
+            GroupClient groupClient,
+            Supplier<Leaver> leaver,
+            Duration patience,
+            Ending ending,
+            String lastReplica) {
+        this.name = name;
         this.groupClient = groupClient;
         this.leaver = leaver;
         this.ending = ending;
@@ -70,18 +80,23 @@ public final class Decommission {
 
     /**
      * Removes a node's replicas, one from each group. Completes the request when all are removed.
+     *
+     * @param last begin when the first ones have succeeded
      */
-    static void begin(Request request, List<Decommission> decommissions) {
-        decommissions.forEach(Decommission::look);
-        CompletionStage<Void> all = CompletableFuture.allOf(
-                decommissions.stream().map(each -> each.gone).toArray(CompletableFuture<?>[]::new));
-        all.whenComplete((done, failure) -> {
+    static void begin(Request request, List<Decommission> first, List<Decommission> last) {
+        all(first).thenCompose(done -> all(last)).whenComplete((done, failure) -> {
             if (failure == null) {
                 request.done().complete(null);
             } else {
                 request.done().completeExceptionally(GroupClient.reasonOf(failure));
             }
         });
+    }
+
+    private static CompletionStage<Void> all(List<Decommission> decommissions) {
+        decommissions.forEach(Decommission::look);
+        return CompletableFuture.allOf(
+                decommissions.stream().map(each -> each.gone).toArray(CompletableFuture<?>[]::new));
     }
 
     private void look() {
@@ -127,13 +142,44 @@ public final class Decommission {
                 }
             }
             case ASK ->
-                next(CoordinationException.refused(Reason.UNAVAILABLE, "the group has no leader at the moment"));
+                next(CoordinationException.refused(
+                        Reason.UNAVAILABLE, "group '" + name + "' has no leader at the moment"));
             case WAIT ->
                 next(CoordinationException.refused(Reason.UNAVAILABLE, "it is not known yet which replicas stay"));
-            case PROMOTE -> group.promote(step.replica()).whenComplete((done, failure) -> next(failure));
-            case TRANSFER -> group.transfer(step.replica()).whenComplete((done, failure) -> next(failure));
-            case REMOVE -> group.remove(step.replica()).whenComplete((done, failure) -> next(failure));
+            case PROMOTE -> ifSafe(step, status, () -> group.promote(step.replica()));
+            case TRANSFER -> ifSafe(step, status, () -> group.transfer(step.replica()));
+            case REMOVE -> ifSafe(step, status, () -> group.remove(step.replica()));
         }
+    }
+
+    private void ifSafe(Step step, GroupStatus status, Supplier<CompletionStage<?>> change) {
+        List<ReplicaStatus> voters = DecommissionPlan.votersAfter(status, leaver.get(), step);
+        Set<Long> answered = ConcurrentHashMap.newKeySet();
+        answered.add(status.replica());
+        CompletableFuture<?>[] asked = voters.stream()
+                .filter(each -> each.active() && each.address().replica() != status.replica())
+                .map(each -> group.status(each.address().endpoint())
+                        .handle((own, failure) -> own != null && answered.add(own.replica()))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        CompletionStage<Void> all = CompletableFuture.allOf(asked);
+        all.thenCompose(none -> DecommissionPlan.isSafe(voters, answered)
+                        ? change.get().thenApply(done -> true)
+                        : CompletableFuture.<Boolean>failedStage(withoutMajority(voters, answered)))
+                .whenComplete((done, failure) -> next(failure));
+    }
+
+    private CoordinationException withoutMajority(List<ReplicaStatus> voters, Set<Long> answered) {
+        List<String> silent = voters.stream()
+                .map(ReplicaStatus::address)
+                .filter(each -> !answered.contains(each.replica()))
+                .map(ReplicaAddress::node)
+                .toList();
+        return CoordinationException.refused(
+                Reason.CHANGE_REFUSED,
+                "no majority of the voters of group '" + name + "' would be left, as " + silent
+                        + " did not answer for it: let those nodes run it, or remove them with `raft remove` if they"
+                        + " are gone for good");
     }
 
     /**
@@ -145,7 +191,8 @@ public final class Decommission {
             gone.completeExceptionally(
                     refused != null
                             ? refused
-                            : CoordinationException.refused(Reason.DEADLINE, "the replica was not removed in time"));
+                            : CoordinationException.refused(
+                                    Reason.DEADLINE, "the replica of group '" + name + "' was not removed in time"));
         } else if (refused == null) {
             look();
         } else {

@@ -112,6 +112,9 @@ final class ReplicaHost {
     /** Their nodes. The autopilots read them on their own threads. */
     private volatile List<String> votersOfStore = List.of();
 
+    /** The same with its learners. */
+    private volatile List<String> nodesOfStore = List.of();
+
     private List<String> rivals = List.of();
     private SeenMembers members = SeenMembers.UNKNOWN;
 
@@ -238,6 +241,7 @@ final class ReplicaHost {
                         self(replica),
                         actor,
                         () -> votersOfStore,
+                        () -> nodesOfStore,
                         event -> self.tell(new AutopilotPublished(event)))),
                 OwnDispatcher.props());
     }
@@ -368,7 +372,7 @@ final class ReplicaHost {
                     node().tell(new ReplicaHostCommand.DecommissionFailed());
                 }
             });
-            groups.parkIdle().thenAccept(idle -> decommission(request, idle));
+            groups.parkIdle(request.patience()).thenAccept(idle -> decommission(request, idle));
         } else if (command instanceof ReplicaHostCommand.Freeze freeze) {
             BackupCollector.begin(freeze, new BackupCollector.Place(clusterId, node), this, state::get);
         } else if (command instanceof ReplicaHostCommand.Observe observe) {
@@ -438,14 +442,16 @@ final class ReplicaHost {
         if (kept.isEmpty() || mayEndGroups(request)) {
             Map<String, Long> own = new TreeMap<>(idle.led());
             replicas.values().forEach(each -> own.put(each.name, each.replica));
-            Decommission.begin(
-                    request,
-                    own.entrySet().stream()
-                            .map(each -> decommission(each.getKey(), each.getValue(), request))
-                            .toList());
+            // A node that stays after a refusal of one of its groups keeps its vote in the store.
+            boolean mayStay = !mayEndGroups(request);
+            List<Decommission> first = new ArrayList<>();
+            List<Decommission> last = new ArrayList<>();
+            own.forEach((group, replica) -> (mayStay && group.equals(Coordination.STORE) ? last : first)
+                    .add(decommission(group, replica, request)));
+            Decommission.begin(request, first, last);
         } else {
             String why = "the groups " + kept + " may need the logs of node " + node + ", which does not run them, and"
-                    + " the store has not taken those: make room in the store, or run the groups on that node";
+                    + " the store has not taken those: " + idle.advice();
             request.done().completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, why));
         }
     }
@@ -465,8 +471,9 @@ final class ReplicaHost {
         // group.
         boolean isStore = group.equals(Coordination.STORE);
         Ending withData = isStore && request.lastMayGo() ? Ending.IF_NONE_IS_AWAY : Ending.REFUSED;
-        boolean forgetful = settings.storage().memory();
+        boolean forgetful = directory.isInHeap();
         return new Decommission(
+                group,
                 calls(group),
                 () -> new Leaver(replica, forgetful, isStore ? located.keySet() : Set.of()),
                 request.patience(),
@@ -513,7 +520,10 @@ final class ReplicaHost {
             CoordinationEvent before = each.knownLeader();
             each.addresses = reconfigured.addresses();
             each.configuration = reconfigured.configuration();
-            votersOfStore = isStore ? each.votingNodes() : votersOfStore;
+            if (isStore) {
+                votersOfStore = each.votingNodes();
+                nodesOfStore = each.addresses.stream().map(ReplicaAddress::node).toList();
+            }
             CoordinationEvent now = each.knownLeader();
             if (isStore && now != null && !now.equals(before)) {
                 // A new replica knows the leader's id before it knows the leader's node.
