@@ -6,11 +6,14 @@ import akka.actor.typed.ActorRef;
 import akka.serialization.Serializer;
 import akka.serialization.jackson.JacksonSerializer;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
@@ -64,8 +67,8 @@ import javax.xml.namespace.QName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an object with the copy that Jackson has read from its bytes, in the fields that Jackson
- * writes, and in all fields of a class with a format of its own. A collection of the JDK or of the
+ * Compares an object with the copy that Jackson has read from its bytes, in all fields that are not
+ * transient or ignored. A collection of the JDK or of the
  * known {@link Libraries} may come back as another class that behaves in the same way. Thread-safe.
  */
 public final class Copies {
@@ -112,6 +115,9 @@ public final class Copies {
     private static final String OWN_FORMAT =
             ". A class with @JsonValue or a serializer must keep each field that is not transient or @JsonIgnore";
 
+    private static final String NOT_WRITTEN = "Jackson does not write this field, as after @JsonIgnore on a method of"
+            + " its name; let it, or make the field itself transient or @JsonIgnore";
+
     /** The field that holds an object of Kotlin or of Scala. */
     private static final Set<String> SINGLETONS = Set.of("INSTANCE", "MODULE$");
 
@@ -135,7 +141,12 @@ public final class Copies {
         }
     }
 
-    private record Property(String name, AnnotatedMember member) {
+    /** @param isWritten false for a field of a bean that Jackson leaves out */
+    private record Property(String name, AnnotatedMember member, boolean isWritten) {
+
+        Property(String name, AnnotatedMember member) {
+            this(name, member, true);
+        }
 
         Property {
             member.fixAccess(true);
@@ -146,6 +157,7 @@ public final class Copies {
      * How the objects of a class are compared.
      *
      * @param refusal why no copy of it can be trusted; usually null
+     * @param singleton the one object of a class that is compared by identity; usually null
      * @param properties null unless Jackson writes it field by field
      * @param values how it is compared unless it has properties or elements
      * @param kinds the classes that the copy of a collection must have
@@ -154,17 +166,12 @@ public final class Copies {
      */
     private record Shape(
             @Nullable String refusal,
+            @Nullable Object singleton,
             @Nullable List<Property> properties,
             Values values,
             List<Class<?>> kinds,
             List<Property> extras,
-            UnaryOperator<Object> view,
-            boolean isWrapper) {
-
-        static Shape ofBean(@Nullable String refusal, List<Property> properties) {
-            return new Shape(refusal, properties, Values.FIELDS, List.of(), List.of(), UnaryOperator.identity(), false);
-        }
-    }
+            UnaryOperator<Object> view) {}
 
     private enum Values {
         /** Its fields tell all, or it has no equals. */
@@ -226,10 +233,19 @@ public final class Copies {
                 mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
         String refusal = isKnown ? null : refusalOf(type, declared);
         boolean isClosed = !isKnown && !fieldsOf(type).allMatch(Copies::isOpen);
+        Object singleton = isKnown ? null : singletonOf(type);
         // The getters of a class such as BitSet do not show its fields.
-        if (writer instanceof BeanSerializerBase
-                && (Throwable.class.isAssignableFrom(type) || !(isKnown || isClosed))) {
-            return Shape.ofBean(refusal, propertiesOf(type, writer));
+        boolean showsFields = Throwable.class.isAssignableFrom(type) || !(isKnown || isClosed || isCollection(type));
+        if (writer instanceof BeanSerializerBase && showsFields) {
+            List<Property> properties = propertiesOf(type, writer);
+            return new Shape(
+                    refusal != null ? refusal : neverRead(declared, properties),
+                    singleton,
+                    properties,
+                    Values.FIELDS,
+                    List.of(),
+                    List.of(),
+                    UnaryOperator.identity());
         }
         List<Property> extras = isKnown ? List.of() : extrasOf(type, declared, writer != null);
         Values values = isClosed ? Values.EQUALS_AND_TEXT : Values.EQUALS;
@@ -240,6 +256,7 @@ public final class Copies {
         }
         return new Shape(
                 refusal,
+                singleton,
                 null,
                 values,
                 isKnown
@@ -248,8 +265,7 @@ public final class Copies {
                                 .toList()
                         : List.of(type),
                 extras,
-                Libraries.viewOf(type).orElse(UnaryOperator.identity()),
-                Libraries.isWrapper(type));
+                Libraries.viewOf(type).orElse(UnaryOperator.identity()));
     }
 
     private static @Nullable String refusalOf(Class<?> type, AnnotatedClass declared) {
@@ -262,14 +278,44 @@ public final class Copies {
                         + " such fields are caches, give them @JsonIgnore";
             }
         }
-        boolean isSingleton = Stream.of(type.getDeclaredFields())
-                .anyMatch(field -> Modifier.isStatic(field.getModifiers())
-                        && field.getType() == type
-                        && SINGLETONS.contains(field.getName()));
-        return isSingleton && !hasEquals(type)
-                ? "the singleton " + type.getName() + " is read as a second object; use an enum, or give it equals,"
-                        + " as a data object of Kotlin has"
-                : null;
+        return null;
+    }
+
+    /** The check would pass while such a field has its default, which may be today's date. */
+    private @Nullable String neverRead(AnnotatedClass declared, List<Property> properties) {
+        Set<String> ignored = ignoredBy(declared).findIgnoredForDeserialization();
+        for (Property each : properties) {
+            JsonProperty named = each.member().getAnnotation(JsonProperty.class);
+            boolean isReadOnly = named != null && named.access() == JsonProperty.Access.READ_ONLY;
+            if (each.member() instanceof AnnotatedField field
+                    && isData(field)
+                    && (isReadOnly || ignored.contains(each.name()))) {
+                return "the field " + each.name() + " is written, but never read; let Jackson read it, or make it"
+                        + " transient";
+            }
+        }
+        return null;
+    }
+
+    private JsonIgnoreProperties.Value ignoredBy(AnnotatedClass declared) {
+        SerializationConfig config = mapper.getSerializationConfig();
+        return config.getAnnotationIntrospector().findPropertyIgnoralByName(config, declared);
+    }
+
+    private static @Nullable Object singletonOf(Class<?> type) {
+        for (Field each : type.getDeclaredFields()) {
+            if (SINGLETONS.contains(each.getName())
+                    && Modifier.isStatic(each.getModifiers())
+                    && !hasEquals(type)
+                    && each.trySetAccessible()) {
+                return new AnnotatedField(null, each, null).getValue(null);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isCollection(Class<?> type) {
+        return Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
     }
 
     /** The superclasses from the JDK have rules of their own. */
@@ -315,6 +361,18 @@ public final class Copies {
             }
         }
         Optional.ofNullable(bean.findAnyGetter()).ifPresent(any -> properties.add(new Property(any.getName(), any)));
+        JsonIgnoreProperties.Value ignoral = ignoredBy(bean.getClassInfo());
+        Set<String> ignored = ignoral.getAllowSetters() ? Set.of() : ignoral.findIgnoredForSerialization();
+        for (AnnotatedField each : bean.getClassInfo().fields()) {
+            boolean isCompared = properties.stream()
+                    .anyMatch(other -> each.getMember().equals(other.member().getMember()));
+            if (!isCompared
+                    && isData(each)
+                    && !ignored.contains(each.getName())
+                    && each.getAnnotated().trySetAccessible()) {
+                properties.add(new Property(each.getName(), each, false));
+            }
+        }
         return properties;
     }
 
@@ -330,10 +388,7 @@ public final class Copies {
 
     /** Jackson fills a collection that has no setter through its getter. */
     private static boolean isRead(BeanPropertyDefinition property) {
-        Class<?> type = property.getRawPrimaryType();
-        return property.couldDeserialize()
-                || Collection.class.isAssignableFrom(type)
-                || Map.class.isAssignableFrom(type);
+        return property.couldDeserialize() || isCollection(property.getRawPrimaryType());
     }
 
     private BeanDescription describe(Class<?> type) {
@@ -342,9 +397,8 @@ public final class Copies {
 
     /** The equals of a class may leave data out, as when it compares only an id. */
     private List<Property> extrasOf(Class<?> type, AnnotatedClass declared, boolean hasWriter) {
-        boolean isCollection = Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type);
         AnnotatedMember value =
-                isCollection || !hasWriter ? null : describe(type).findJsonValueAccessor();
+                isCollection(type) || !hasWriter ? null : describe(type).findJsonValueAccessor();
         List<Property> extras = new ArrayList<>();
         int kept = 0;
         for (AnnotatedField each : declared.fields()) {
@@ -410,9 +464,10 @@ public final class Copies {
         return all.hasCharacteristics(Spliterator.SORTED) ? Optional.of(all) : Optional.empty();
     }
 
-    /** A view hides its map, but a read through it moves the entry. */
+    /** A view or a subclass hides its order, but a read through it moves the entry. */
     private static boolean showsAccessOrder(Object view) {
-        if (view.getClass() != UNMODIFIABLE_MAP || !(view instanceof Map<?, ?> map) || map.size() < 2) {
+        boolean mayHaveOne = view.getClass() == UNMODIFIABLE_MAP || view instanceof LinkedHashMap;
+        if (!mayHaveOne || !(view instanceof Map<?, ?> map) || map.size() < 2) {
             return false;
         }
         List<?> keys = new ArrayList<>(map.keySet());
@@ -425,7 +480,7 @@ public final class Copies {
         return hasMoved;
     }
 
-    /** The JDK does not tell, so a clone is tried. A subclass sets its order itself. */
+    /** The JDK does not tell, so a clone is tried. */
     @SuppressWarnings("unchecked") // the clone is emptied first
     private static boolean isInAccessOrder(Object map) {
         if (map.getClass() != LinkedHashMap.class) {
@@ -460,11 +515,7 @@ public final class Copies {
                 return ofClass(original, copy, "declare it as " + kind.getName() + ", or use a plain collection");
             }
         }
-        Class<?> wrapped = shape.isWrapper() ? Libraries.wrappedBy(original) : Object.class;
-        if (!Libraries.isKnown(wrapped)
-                && (copy.getClass() != original.getClass() || Libraries.wrappedBy(copy) != wrapped)) {
-            return Change.of("the " + wrapped.getName() + " in a wrapper is not stored; wrap a plain collection");
-        } else if (isByIdentity(original)) {
+        if (isByIdentity(original)) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
         } else if (mayHideOrder(original) && copy.getClass() != original.getClass()) {
             return ofClass(original, copy, "the wrapper may hide an order, so use a plain collection");
@@ -540,6 +591,8 @@ public final class Copies {
         /** Those whose fields differ. Each level above a change would double the work. */
         private final Set<Pair> differing = new HashSet<>();
 
+        private Libraries.@Nullable Unwrapping unwrapping;
+
         @Nullable
         Change compare(@Nullable Object original, @Nullable Object copy) {
             if (original == copy || (original instanceof String && original.equals(copy))) {
@@ -556,6 +609,9 @@ public final class Copies {
             Shape shape = shapeOf(original.getClass());
             if (shape.refusal() != null) {
                 return Change.of(shape.refusal());
+            } else if (original == shape.singleton() && original.getClass() == copy.getClass()) {
+                return Change.of("the singleton " + original.getClass().getName() + " is read as a second object; use"
+                        + " an enum, or give it equals, as a record or a data object of Kotlin has");
             }
             List<Property> properties = shape.properties();
             return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);
@@ -571,9 +627,22 @@ public final class Copies {
             }
             Change change = ofKind(original, copy, shape);
             if (change == null) {
-                change = besideElements(original, copy, shape);
+                change = Libraries.isWrapper(original.getClass())
+                        ? ofWrapped(original, copy)
+                        : besideElements(original, copy, shape);
             }
             return change != null ? change : inside.get();
+        }
+
+        private @Nullable Change ofWrapped(Object original, Object copy) {
+            if (unwrapping == null) {
+                unwrapping = Libraries.Unwrapping.create();
+            }
+            Class<?> wrapped = unwrapping.wrappedBy(original);
+            return Libraries.isKnown(wrapped)
+                            || (copy.getClass() == original.getClass() && unwrapping.wrappedBy(copy) == wrapped)
+                    ? null
+                    : Change.of("the " + wrapped.getName() + " in a wrapper is not stored; wrap a plain collection");
         }
 
         /** Returns what compares the elements, or null unless these are containers of one kind. */
@@ -641,7 +710,9 @@ public final class Copies {
                 Change change = compare(first, second);
                 if (change != null && !(isSameAmount(first, second) && isEqualValue(original, copy))) {
                     takeBack(known);
-                    if (each.member() instanceof AnnotatedField || !hasSameFields(original, copy)) {
+                    if (!each.isWritten()) {
+                        return new Change("." + each.name(), NOT_WRITTEN);
+                    } else if (each.member() instanceof AnnotatedField || !hasSameFields(original, copy)) {
                         return change.below("." + each.name());
                     }
                 }
@@ -685,6 +756,9 @@ public final class Copies {
         private @Nullable Change elements(Collection<?> original, Collection<?> copy, boolean isSet) {
             if (original.size() != copy.size()) {
                 return ofSize(original.size(), copy.size());
+            } else if (isSet && !copy.stream().allMatch(copy::contains)) {
+                return Change.of("the set that is read does not find its elements; leave references to a parent and"
+                        + " other cycles out of their hashCode");
             }
             Iterator<?> copies = !isSet || isInOrder(copy) ? copy.iterator() : partners(original, copy);
             int index = 0;

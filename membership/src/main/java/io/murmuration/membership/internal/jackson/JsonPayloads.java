@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Writes objects of one class as JSON, and reads them. No payload names a class: where a class asks
@@ -36,6 +38,7 @@ public final class JsonPayloads<T> {
 
     private static final String NO_CLASSES = "a payload must not name a class";
     private static final int MAX_REASON_LENGTH = 300;
+    private static final int MAX_STEPS = 6;
 
     private static final JsonMapper MAPPER = builder().addModules(modules()).build();
     private static final Copies COPIES = new Copies(MAPPER);
@@ -163,8 +166,7 @@ public final class JsonPayloads<T> {
         } catch (UnreadablePayloadException e) {
             throw new IllegalArgumentException("no receiver could read this object, since " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(
-                    type.getName() + " cannot be written as JSON: " + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException(type.getName() + " cannot be written as JSON: " + reasonOf(e), e);
         } catch (IOException e) {
             throw new IllegalArgumentException(type.getName() + " cannot be written as JSON: " + e, e);
         }
@@ -191,12 +193,25 @@ public final class JsonPayloads<T> {
         try {
             value = mapper.readValue(payload, type);
         } catch (IOException | RuntimeException e) {
-            throw unreadable(e instanceof JsonProcessingException json ? json.getOriginalMessage() : e.toString());
+            throw unreadable(e instanceof JsonProcessingException json ? reasonOf(json) : e.toString());
         }
         if (value == null) {
             throw unreadable("it is null");
         }
         return value;
+    }
+
+    /** Names the first fields of the path, but no keys of maps, which are data. */
+    private static String reasonOf(JsonProcessingException error) {
+        List<JsonMappingException.Reference> steps =
+                error instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
+        String path = steps.stream()
+                .limit(MAX_STEPS)
+                .map(step -> step.getFieldName() == null || step.getFrom() instanceof Map
+                        ? "[*]"
+                        : "." + step.getFieldName())
+                .collect(Collectors.joining());
+        return (path.isEmpty() ? "" : "at " + path + ": ") + error.getOriginalMessage();
     }
 
     /** Jackson's own exception would bring the payload into the log as it is. */

@@ -1,5 +1,6 @@
 package io.murmuration.membership.internal.jackson;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
@@ -15,11 +17,13 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.introspect.VisibilityChecker;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +60,16 @@ public final class JsonStates<T> {
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
             return super.findPropertyIgnoralByName(config, annotated).withoutIgnoreUnknown();
+        }
+
+        /** Lombok gives the fields of a builder other names if they have defaults. */
+        @Override
+        public VisibilityChecker<?> findAutoDetectVisibility(AnnotatedClass declared, VisibilityChecker<?> usual) {
+            return super.findAutoDetectVisibility(
+                    declared,
+                    declared.hasAnnotation(JsonPOJOBuilder.class)
+                            ? usual.withSetterVisibility(JsonAutoDetect.Visibility.ANY)
+                            : usual);
         }
 
         /** Its fields hold a hash that is wrong in the next process. */
@@ -126,7 +140,19 @@ public final class JsonStates<T> {
      * @throws IllegalArgumentException if it cannot be written, or would come back changed
      */
     public byte[] write(T state) {
-        return payloads.writeExactly(state, json -> read(json).state());
+        Set<String> unread = new TreeSet<>();
+        byte[] written = payloads.writeExactly(state, json -> {
+            Read<T> copy = read(json);
+            unread.addAll(copy.unknown());
+            return copy.state();
+        });
+        if (!unread.isEmpty()) {
+            // They are unchanged only while they have their defaults.
+            throw new IllegalArgumentException(
+                    payloads.type().getName() + " would come back changed: the fields " + unread
+                            + " are written, but never read; let their constructor or builder take them, or give derived ones @JsonIgnore");
+        }
+        return written;
     }
 
     /**

@@ -28,7 +28,7 @@ final class Libraries {
 
     /** None has a bound, a default or a rule for keys, unless {@link Copies} knows that kind. */
     private static final Pattern COLLECTIONS = anyOf(
-            "scala.collection.(?!convert|.*WithDefault|.*PriorityQueue).*",
+            "scala.collection.(?!convert|.*WithDefault|.*PriorityQueue|mutable.(Long|AnyRef)Map).*",
             "scala.Tuple\\d.*",
             "kotlin.collections.(Empty(List|Set|Map)|ArrayDeque|builders..*)",
             "kotlin.enums..*",
@@ -41,7 +41,14 @@ final class Libraries {
             "org.apache.commons.lang3.tuple..*");
 
     private static final Pattern WRAPPERS =
-            anyOf("java.util.Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap|AsLIFOQueue).*");
+            anyOf("java.util.Collections\\$(?!.*Entry$)(Unmodifiable|Synchronized|Checked|SetFromMap|AsLIFOQueue).*");
+
+    private static final ClassValue<Boolean> IS_WRAPPER = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return WRAPPERS.matcher(type.getName()).matches();
+        }
+    };
 
     private static final Set<String> SERIAL_FORMS = Set.of("writeObject", "writeReplace", "writeExternal");
 
@@ -132,28 +139,41 @@ final class Libraries {
     }
 
     static boolean isWrapper(Class<?> type) {
-        return WRAPPERS.matcher(type.getName()).matches();
-    }
-
-    /** Returns the class of the collection in a wrapper of the JDK, or that of its serial form. */
-    static Class<?> wrappedBy(Object wrapper) {
-        try (Unwrapping stream = new Unwrapping()) {
-            stream.writeObject(wrapper);
-            return Objects.requireNonNullElse(stream.wrapped, wrapper.getClass());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return IS_WRAPPER.get(type);
     }
 
     /** Only this hook shows what a wrapper wraps. The stream goes no deeper, and keeps no bytes. */
-    private static final class Unwrapping extends ObjectOutputStream {
+    static final class Unwrapping extends ObjectOutputStream {
 
-        @Nullable
-        Class<?> wrapped;
+        private @Nullable Class<?> wrapped;
 
-        Unwrapping() throws IOException {
+        private Unwrapping() throws IOException {
             super(OutputStream.nullOutputStream());
             enableReplaceObject(true);
+        }
+
+        static Unwrapping create() {
+            try {
+                return new Unwrapping();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Returns the class of the collection in a wrapper of the JDK, or that of its serial form. */
+        Class<?> wrappedBy(Object wrapper) {
+            try {
+                wrapped = null;
+                writeObject(wrapper);
+                if (wrapped == null) {
+                    // The stream has met one of the two before, and does not show it again.
+                    reset();
+                    writeObject(wrapper);
+                }
+                return Objects.requireNonNullElse(wrapped, wrapper.getClass());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         @Override

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -302,6 +308,124 @@ class CopiesTest {
         }
     }
 
+    static class Job {
+        int number;
+        String value;
+
+        Job with(String next) {
+            value = next;
+            return this;
+        }
+
+        @JsonIgnore
+        boolean isValue() {
+            return value != null;
+        }
+    }
+
+    record Secret(
+            @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+            String value) {}
+
+    static class Stamp {
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        String issued = "today";
+    }
+
+    record Invoice(Stamp value) {}
+
+    @JsonIgnoreProperties("value")
+    static class Ignoring extends Mutable {}
+
+    @JsonFormat(shape = JsonFormat.Shape.OBJECT)
+    @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.NONE)
+    @SuppressWarnings("serial") // only Jackson writes it
+    static class Page extends ArrayList<String> {
+        @JsonProperty
+        int total;
+
+        Page with(String element) {
+            add(element);
+            return this;
+        }
+    }
+
+    record Result(Page value) {}
+
+    static class Parent {
+        @JsonManagedReference
+        final Set<Child> value = new HashSet<>();
+
+        Parent withChild() {
+            Child child = new Child();
+            child.parent = this;
+            value.add(child);
+            return this;
+        }
+    }
+
+    static final class Child {
+        @JsonBackReference
+        Parent parent;
+
+        int age;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Child child && child.parent == parent;
+        }
+
+        @Override
+        public int hashCode() {
+            return parent == null ? 0 : 1;
+        }
+    }
+
+    /** As Lombok makes it for a field with a default. */
+    @JsonDeserialize(builder = Built.Builder.class)
+    static class Built {
+        String value = "new";
+
+        @JsonPOJOBuilder(withPrefix = "")
+        static class Builder {
+            final Built built = new Built();
+
+            Builder value(String next) {
+                built.value = next;
+                return this;
+            }
+
+            Built build() {
+                return built;
+            }
+        }
+    }
+
+    @JsonDeserialize(builder = Defaulted.Builder.class)
+    static class Defaulted {
+        String issued = "today";
+
+        static class Builder {
+            Defaulted build() {
+                return new Defaulted();
+            }
+        }
+    }
+
+    @SuppressWarnings("serial") // only Jackson writes it
+    static class Recent extends LinkedHashMap<Integer, String> {
+        Recent() {}
+
+        Recent(boolean inAccessOrder) {
+            super(4, 1, inAccessOrder);
+            putAll(TWO);
+        }
+    }
+
+    record Cache(Recent value) {}
+
+    record Top(List<Map.Entry<Integer, String>> value) {}
+
     record Buffered(ByteBuffer value) {}
 
     record Dated(Date value) {}
@@ -398,6 +522,12 @@ class CopiesTest {
                 Arguments.of(new Boxed("bytes").with(new byte[1]), "not equal"),
                 Arguments.of(new Boxed("count").with(new AtomicLong(5)), "not equal"),
                 Arguments.of(new Boxed("text").with(new StringBuilder("tea")), "not equal"),
+                Arguments.of(new Job().with("failed"), "does not write this field"),
+                Arguments.of(new Secret("hash"), "does not write this field"),
+                Arguments.of(new Invoice(new Stamp()), "never read"),
+                Arguments.of(new Result(new Page().with("a")), "0 of its 1"),
+                Arguments.of(new Parent().withChild(), "does not find its elements"),
+                Arguments.of(new Cache(new Recent(true)), "access order"),
                 Arguments.of(new Behind(5L), "with its class"),
                 Arguments.of(new Accessors().setValue(5L), "with its class"),
                 Arguments.of(new Buffered(ByteBuffer.allocate(8).putInt(1)), "position"),
@@ -436,6 +566,21 @@ class CopiesTest {
     }
 
     @Test
+    void aFieldThatOnlyHappensToHaveItsDefaultIsRefused() {
+        assertThatThrownBy(() -> new JsonStates<>(Defaulted.class).write(new Defaulted()))
+                .hasMessageContaining("[issued] are written, but never read");
+    }
+
+    @Test
+    void aRefusalOfJacksonNamesTheFieldButNoKey() {
+        Any state = new Any(Map.of("ann", new Object()));
+
+        assertThatThrownBy(() -> json(state).write(state))
+                .hasMessageContaining("at .value[*]: ")
+                .hasMessageNotContaining("\"ann\"");
+    }
+
+    @Test
     void aChainThatIsTooLongForTheStackIsRefused() {
         Boxed state = new Boxed("chain");
 
@@ -468,6 +613,10 @@ class CopiesTest {
                 new Any(Map.of("n", List.of(1, 1.5, "a", true, Long.MAX_VALUE))),
                 new Maybe(Optional.empty()),
                 new Ring(),
+                new Ignoring().with("not stored"),
+                new Built.Builder().value("paid").build(),
+                new Top(List.copyOf(
+                        Collections.unmodifiableMap(new TreeMap<>(TWO)).entrySet())),
                 new Plain(Collections.synchronizedMap(new HashMap<>(TWO))),
                 new Plain(Collections.unmodifiableMap(new LinkedHashMap<>(TWO))),
                 new Tags(Collections.newSetFromMap(new ConcurrentHashMap<>())),
