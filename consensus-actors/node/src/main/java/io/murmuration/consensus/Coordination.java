@@ -927,7 +927,9 @@ public final class Coordination implements Extension {
      */
     public CompletionStage<Void> decommission(Duration patience) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.tell(new Decommission.Request(patience, true, done));
+        // A longer time would overflow a deadline in nanoseconds.
+        Duration longest = Duration.ofDays(365);
+        node.tell(new Decommission.Request(patience.compareTo(longest) < 0 ? patience : longest, true, done));
         return untilTerminated(done);
     }
 

@@ -43,7 +43,6 @@ public final class Autopilot {
     private final GroupView groupView;
     private final Goal goal;
     private final boolean onlyReplaces;
-    private final List<String> nodesOfStore;
     private final List<ReplicaInfo> voters = new ArrayList<>();
     private final List<ReplicaInfo> learners = new ArrayList<>();
     private final List<ReplicaInfo> spares = new ArrayList<>();
@@ -51,11 +50,10 @@ public final class Autopilot {
     private final List<String> notes = new ArrayList<>();
     private String reason = "";
 
-    private Autopilot(GroupView groupView, Goal goal, boolean onlyReplaces, List<String> nodesOfStore) {
+    private Autopilot(GroupView groupView, Goal goal, boolean onlyReplaces) {
         this.groupView = groupView;
         this.goal = goal;
         this.onlyReplaces = onlyReplaces;
-        this.nodesOfStore = nodesOfStore;
         for (ReplicaInfo replicaInfo : groupView.replicaInfos()) {
             (replicaInfo.voter() ? voters : learners).add(replicaInfo);
         }
@@ -71,17 +69,15 @@ public final class Autopilot {
 
     /** Returns the next step. */
     public static Decision decide(GroupView groupView, Goal goal) {
-        return new Autopilot(groupView, goal, false, List.of()).decide();
+        return new Autopilot(groupView, goal, false).decide();
     }
 
     /**
      * Returns the next step for a group whose voters others choose: it only replaces or removes
-     * replicas that have been absent for too long, or whose node was removed from the store.
-     *
-     * @param nodesOfStore empty if they are not known
+     * replicas that have been absent for too long.
      */
-    static Decision replace(GroupView groupView, Goal goal, List<String> nodesOfStore) {
-        return new Autopilot(groupView, goal, true, nodesOfStore).decide();
+    static Decision replace(GroupView groupView, Goal goal) {
+        return new Autopilot(groupView, goal, true).decide();
     }
 
     private Decision decide() {
@@ -114,7 +110,6 @@ public final class Autopilot {
     private @Nullable Step step() {
         if (onlyReplaces) {
             Step replacing = replaceAbsent();
-            replacing = replacing == null ? removeOutsider() : replacing;
             return replacing == null ? forget() : replacing;
         }
         Step step = relieve();
@@ -229,19 +224,6 @@ public final class Autopilot {
                                 + (voter.tenure().gone()
                                         ? ", which is dead"
                                         : ", which has been away for " + Durations.text(voter.absentNanos())));
-            }
-        }
-        return null;
-    }
-
-    /** A cluster that shrinks has no learner for its place, and its vote would block the next removal. */
-    private @Nullable Step removeOutsider() {
-        for (ReplicaInfo voter : voters) {
-            boolean isOutside = !nodesOfStore.isEmpty() && !nodesOfStore.contains(voter.node());
-            Reseat step = new Reseat(0, 0, voter.replica());
-            if (isOutside && voter.isAbsent() && isSafe(step)) {
-                return because(
-                        step, voter.name() + " is removed: it is away, and no longer has a replica of the store");
             }
         }
         return null;

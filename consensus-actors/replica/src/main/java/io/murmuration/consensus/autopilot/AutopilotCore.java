@@ -44,11 +44,6 @@ public final class AutopilotCore {
             return List.of();
         }
 
-        /** Returns the nodes with a replica of the store; none if that is not known. */
-        default List<String> nodesOfStore() {
-            return List.of();
-        }
-
         /** Calls {@link AutopilotCore#wake} after a delay. At most one such call is due. */
         void wakeAfter(Duration delay);
 
@@ -252,8 +247,7 @@ public final class AutopilotCore {
         GroupView groupView = GroupView.of(status, node.view(), absenceTracker, goal, group.isStore())
                 .following(chooses ? node.votersOfStore() : List.of());
         hurries = chooses && paused == null && groupView.isAnyLeaving();
-        Decision decision =
-                chooses ? Autopilot.decide(groupView, goal) : Autopilot.replace(groupView, goal, node.nodesOfStore());
+        Decision decision = chooses ? Autopilot.decide(groupView, goal) : Autopilot.replace(groupView, goal);
         Step step = decision.step();
         // A learner that is catching up may be promoted with the next tick.
         restTicks = decision.restTicks(status.replicas().stream().allMatch(ReplicaStatus::active)

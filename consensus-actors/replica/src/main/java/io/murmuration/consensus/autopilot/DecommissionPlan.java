@@ -48,8 +48,21 @@ public final class DecommissionPlan {
      *
      * @param forgetful whether absent replicas can never return, because nothing is stored on disk
      * @param live replicas that run and belong to the group, or are about to be added
+     * @param nodesOfStore those with a replica of the store; none if they are not known
      */
-    public record Leaver(long replica, boolean forgetful, Set<Long> live) {}
+    public record Leaver(long replica, boolean forgetful, Set<Long> live, List<String> nodesOfStore) {
+
+        public Leaver(long replica, boolean forgetful, Set<Long> live) {
+            this(replica, forgetful, live, List.of());
+        }
+
+        /** A node that was removed from the store keeps its votes in other groups until they hinder. */
+        private boolean mayRemove(ReplicaStatus absent) {
+            return forgetful
+                    || (!nodesOfStore.isEmpty()
+                            && !nodesOfStore.contains(absent.address().node()));
+        }
+    }
 
     /** Whether a replica that is {@link Deed#ALONE} may leave, and so end its group. */
     public enum Ending {
@@ -108,6 +121,7 @@ public final class DecommissionPlan {
             return new Step(Deed.ASK, status.leader());
         }
         List<Long> away = new ArrayList<>();
+        List<Long> removable = new ArrayList<>();
         List<Long> heirs = new ArrayList<>();
         List<Long> learners = new ArrayList<>();
         boolean belongs = false;
@@ -123,6 +137,9 @@ public final class DecommissionPlan {
             } else if (!each.active()) {
                 if (!learns) {
                     away.add(id);
+                    if (leaver.mayRemove(each)) {
+                        removable.add(id);
+                    }
                 }
             } else {
                 (learns ? learners : heirs).add(id);
@@ -140,8 +157,9 @@ public final class DecommissionPlan {
             if (!learners.isEmpty()) {
                 return new Step(Deed.PROMOTE, learners.get(0));
             }
-            if (leaver.forgetful()) {
-                return gone.contains(away.get(0)) ? new Step(Deed.REMOVE, away.get(0)) : new Step(Deed.WAIT, 0);
+            if (!removable.isEmpty()) {
+                long first = removable.get(0);
+                return gone.contains(first) ? new Step(Deed.REMOVE, first) : new Step(Deed.WAIT, 0);
             }
         }
         return leads ? new Step(Deed.TRANSFER, heirs.get(0)) : new Step(Deed.REMOVE, leaver.replica());

@@ -23,6 +23,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -326,6 +327,40 @@ class OwnGroupsTest {
             platform.await(platform.restart(voter).coordination.decommission(Duration.ofSeconds(20)));
 
             assertThat(platform.voters()).containsExactlyInAnyOrder("node-1", "node-2");
+        }
+    }
+
+    @Test
+    void aNodeThatIsDecommissionedWhileItWaitsForItsClusterKeepsNoVote() {
+        try (Platform platform = new Platform("expect = 3\ninitial-members = [node-1, node-2, node-3]")) {
+            Platform.Instance waiting = platform.launch(1, "").get(0);
+            platform.pass(Duration.ofSeconds(5));
+            platform.await(waiting.coordination.decommission(ChronoUnit.FOREVER.getDuration()));
+
+            platform.start(2);
+            platform.pass(Duration.ofSeconds(20));
+
+            assertThat(platform.voters()).containsExactly("node-2", "node-3");
+        }
+    }
+
+    @Test
+    void aVoterThatTheStoreHasReplacedStillGivesItsGroupAMajority() {
+        try (Cluster cluster = Cluster.start(new ClusterSettings(4, 1, THREE_VOTE))) {
+            cluster.nodes().subList(0, 3).forEach(node -> node.coordination().run(Memo.REPLICATED));
+            ReplicatedGroup<String, String> group =
+                    cluster.node(1).coordination().ask(Memo.REPLICATED);
+            cluster.await("three vote", () -> voters(cluster, group).size() == 3);
+            cluster.await(group.apply("kept"));
+            cluster.faults().crash(cluster.node(3));
+            cluster.time().advance(Duration.ofSeconds(40));
+
+            cluster.faults().crash(cluster.node(2));
+            cluster.faults().restart(cluster.node(3));
+            cluster.node(3).coordination().run(Memo.REPLICATED);
+            cluster.time().advance(Duration.ofSeconds(10));
+
+            assertThat(cluster.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
         }
     }
 

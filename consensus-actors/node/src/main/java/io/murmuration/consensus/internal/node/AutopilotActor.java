@@ -60,7 +60,6 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
             ReplicaAddress self,
             ActorRef<RaftActor.Command> replica,
             Supplier<List<String>> votersOfStore,
-            Supplier<List<String>> nodesOfStore,
             Consumer<CoordinationEvent.Autopilot> events) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(AutopilotActor.class);
@@ -123,11 +122,6 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
     @Override
     public List<String> votersOfStore() {
         return isStore ? List.of() : parts.votersOfStore().get();
-    }
-
-    @Override
-    public List<String> nodesOfStore() {
-        return parts.nodesOfStore().get();
     }
 
     @Override

@@ -54,6 +54,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofMillis(500);
 
+    /** Nobody waits for such a decommission, and its cluster may still be starting. */
+    private static final Duration LATE_PATIENCE = Duration.ofMinutes(10);
+
     /** With up to so many members, each event gets a look of its own. */
     private static final int FEW_MEMBERS = 32;
 
@@ -173,7 +177,7 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     private @Nullable ClientNode clientNode;
 
     /** The node was decommissioned before it had a replica, and removes one that it gets. */
-    private Decommission.@Nullable Request dueDecommission;
+    private boolean isDecommissionDue;
 
     /** Whether the node was told to stop. */
     private boolean leaves;
@@ -403,10 +407,6 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
         ReplicaHost hosts = hosts();
         if (hosts != null) {
             hosts.tick();
-            if (dueDecommission != null && runsStore()) {
-                hosts.on(dueDecommission);
-                dueDecommission = null;
-            }
         }
         if (!contacts().isEmpty() || !news.log.isSettled() || (hosts != null && hosts.isJoining())) {
             wantTick();
@@ -542,21 +542,41 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     private Behavior<Command> onReplicaHostCommand(ReplicaHostCommand command) {
         ReplicaHost hosts = hosts();
-        if (command instanceof Decommission.Request request && !runsStore() && hasReplicaOnVolume()) {
-            decommissionAfterStart(request);
-        } else if (hosts == null) {
-            if (command instanceof Decommission.Request request && voter != null) {
-                dueDecommission = new Decommission.Request(request.patience(), true, new CompletableFuture<>());
+        if (command instanceof Decommission.Request request && !runsStore()) {
+            if (hasReplicaOnVolume()) {
+                decommissionAfterStart(request);
+                return this;
             }
+            isDecommissionDue = voter != null;
+        }
+        if (hosts == null) {
             ReplicaHost.answerWithoutReplicas(command);
         } else {
             hosts.on(command);
+            if (isDecommissionDue && runsStore()) {
+                isDecommissionDue = false;
+                hosts.on(lateDecommission());
+            }
             wantTick();
         }
         if (voter != null) {
             voter.life.replicasChanged();
         }
         return this;
+    }
+
+    private static Decommission.Request lateDecommission() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletionStage<Void> ended = done;
+        ended.whenComplete((nothing, failure) -> {
+            if (failure != null) {
+                LOG.error(
+                        "this node has got a replica after its decommission, and keeps it: advice=\"decommission it"
+                                + " again\" reason={}",
+                        failure.getMessage());
+            }
+        });
+        return new Decommission.Request(LATE_PATIENCE, true, done);
     }
 
     private boolean runsStore() {
@@ -566,7 +586,9 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
 
     /** The others count on such a replica, also while it does not run. */
     private boolean hasReplicaOnVolume() {
-        if (settings.isTransient() || settings.role() != CoordinationSettings.Role.VOTER) {
+        ReplicaHost hosts = hosts();
+        boolean hasGivenItUp = hosts != null && hosts.isOutgrown() && !hosts.hasFailed();
+        if (hasGivenItUp || settings.isTransient() || settings.role() != CoordinationSettings.Role.VOTER) {
             return false;
         } else if (directory != null) {
             return !directory.isInHeap() && !(directory.standing() instanceof Standing.Empty);

@@ -112,7 +112,7 @@ final class ReplicaHost {
     /** Their nodes. The autopilots read them on their own threads. */
     private volatile List<String> votersOfStore = List.of();
 
-    /** The same with its learners. */
+    /** The same with its learners. {@link Decommission} reads them on the client's threads. */
     private volatile List<String> nodesOfStore = List.of();
 
     private List<String> rivals = List.of();
@@ -241,7 +241,6 @@ final class ReplicaHost {
                         self(replica),
                         actor,
                         () -> votersOfStore,
-                        () -> nodesOfStore,
                         event -> self.tell(new AutopilotPublished(event)))),
                 OwnDispatcher.props());
     }
@@ -475,7 +474,8 @@ final class ReplicaHost {
         return new Decommission(
                 group,
                 calls(group),
-                () -> new Leaver(replica, forgetful, isStore ? located.keySet() : Set.of()),
+                () -> new Leaver(
+                        replica, forgetful, isStore ? located.keySet() : Set.of(), isStore ? List.of() : nodesOfStore),
                 request.patience(),
                 mayEndGroups(request) ? Ending.ALLOWED : withData,
                 "no other replica of group '" + group + "' is alive, so its data would be gone with node " + node

@@ -103,6 +103,16 @@ class DecommissionTest {
     }
 
     @Test
+    void soIsOneWhoseNodeIsNoLongerInTheStore() {
+        GroupStatus group = group("leader", "voter", "-voter");
+
+        assertThat(DecommissionPlan.next(group, new Leaver(2, false, Set.of(), List.of("n1", "n2")), GONE))
+                .isEqualTo(new Step(Deed.REMOVE, 3));
+        assertThat(DecommissionPlan.next(group, new Leaver(2, false, Set.of(), List.of("n1", "n2", "n3")), GONE))
+                .isEqualTo(new Step(Deed.REMOVE, 2));
+    }
+
+    @Test
     void theLastNodeWaitsForOneThatIsJoining() {
         GroupStatus alone = group("leader", "-voter");
 
