@@ -178,6 +178,7 @@ class Platform:
         self.addresses, self.lock = {}, threading.Lock()
         self.names = random.Random(kit.options.seed)
         self.emptied: list[float]
+        self.last_launch = kit.began
         self.last_crash, self.emptied = float("-inf"), []  # the times at which no instance existed
         (kit.folder / "no-cache").write_text("networkaddress.cache.ttl=0\nnetworkaddress.cache.negative.ttl=0\n")
         java = f"-Djdk.net.hosts.file={kit.folder}/hosts -Djava.security.properties={kit.folder}/no-cache"
@@ -208,8 +209,8 @@ class Platform:
                 return
             if complaint and now() > since + patience:
                 raise Stuck(f"after {patience:g} s, {complaint()}")
-            if now() > kit.began + whole:
-                raise Stuck(f"the scenario was not over after {whole:g} s; on a busy machine, use --slow")
+            if now() > self.last_launch + whole:
+                raise Stuck(f"the scenario was not over {whole:g} s after the last start; try --slow")
             sleep(0.05)
 
     def pause(self, until: float) -> None:
@@ -220,6 +221,7 @@ class Platform:
         name = "shop-" + "".join(self.names.choices("bcdfghjklmnpqrstvwxz", k=4)) + str(len(self.all) + 1)
         order = order._replace(name=order.name or name, address=order.address or f"127.0.0.{len(self.all) + 2}")
         self.publish(order.address, order.seed_name)
+        self.last_launch = now()  # a scenario that starts instances makes progress
         instance = Instance(self, order)
         self.all.append(instance)
         self.serving.append(instance)

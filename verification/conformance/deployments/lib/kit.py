@@ -14,7 +14,7 @@ from time import monotonic as now
 GRACE = 30  # from the order to stop until the kill
 PATIENCE = 40  # until an instance is ready
 PAUSE_OF_RECREATE = 45  # without a write, where all instances stop and new ones start
-PLAY = 190  # for a scenario; with the last READING and the last GRACE that is less than four minutes
+PLAY = 190  # from the last start; with the last READING and the last GRACE that is less than four minutes
 READING = 10
 
 Verdict = tuple[bool, str, str]  # whether it holds, the claim, and the evidence
