@@ -56,7 +56,7 @@ public final class DecommissionPlan {
             this(replica, forgetful, live, List.of());
         }
 
-        /** A node that was removed from the store keeps its votes in other groups until they hinder. */
+        /** A node outside the store keeps its votes in other groups until they hinder. */
         private boolean mayRemove(ReplicaStatus absent) {
             return forgetful
                     || (!nodesOfStore.isEmpty()

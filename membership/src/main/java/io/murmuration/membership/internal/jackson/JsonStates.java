@@ -150,7 +150,8 @@ public final class JsonStates<T> {
             // They are unchanged only while they have their defaults.
             throw new IllegalArgumentException(
                     payloads.type().getName() + " would come back changed: the fields " + unread
-                            + " are written, but never read; let their constructor or builder take them, or give derived ones @JsonIgnore");
+                            + " are written, but never read; let their constructor or builder take them, or give"
+                            + " derived ones @JsonIgnore");
         }
         return written;
     }

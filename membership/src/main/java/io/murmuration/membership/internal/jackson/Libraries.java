@@ -80,14 +80,14 @@ final class Libraries {
         return comparator.getClass().getName().equals("com.google.common.collect.NaturalOrdering");
     }
 
-    /** A class that gives Java's serialization a form of its own may keep data in transient fields. */
+    /** A class with a serial form of its own may keep data in transient fields. */
     static boolean hasSerialForm(Class<?> type) {
         return Stream.<Class<?>>iterate(type, each -> !isOfJdk(each), Class::getSuperclass)
                 .flatMap(each -> Stream.of(each.getDeclaredMethods()))
                 .anyMatch(method -> SERIAL_FORMS.contains(method.getName()));
     }
 
-    /** Returns what shows the elements of a known container that has none of the JDK's interfaces. */
+    /** Returns what shows the elements of a known container without the JDK's interfaces. */
     static Optional<UnaryOperator<Object>> viewOf(Class<?> type) {
         if (!COLLECTIONS.matcher(type.getName()).matches()) {
             return Optional.empty();
@@ -160,7 +160,7 @@ final class Libraries {
             }
         }
 
-        /** Returns the class of the collection in a wrapper of the JDK, or that of its serial form. */
+        /** Returns the class of the wrapped collection, or that of its serial form. */
         Class<?> wrappedBy(Object wrapper) {
             try {
                 wrapped = null;

@@ -522,12 +522,6 @@ class CopiesTest {
                 Arguments.of(new Boxed("bytes").with(new byte[1]), "not equal"),
                 Arguments.of(new Boxed("count").with(new AtomicLong(5)), "not equal"),
                 Arguments.of(new Boxed("text").with(new StringBuilder("tea")), "not equal"),
-                Arguments.of(new Job().with("failed"), "does not write this field"),
-                Arguments.of(new Secret("hash"), "does not write this field"),
-                Arguments.of(new Invoice(new Stamp()), "never read"),
-                Arguments.of(new Result(new Page().with("a")), "0 of its 1"),
-                Arguments.of(new Parent().withChild(), "does not find its elements"),
-                Arguments.of(new Cache(new Recent(true)), "access order"),
                 Arguments.of(new Behind(5L), "with its class"),
                 Arguments.of(new Accessors().setValue(5L), "with its class"),
                 Arguments.of(new Buffered(ByteBuffer.allocate(8).putInt(1)), "position"),
@@ -556,8 +550,18 @@ class CopiesTest {
                 Arguments.of(new Rounded(LocalTime.of(1, 2, 3)), "format"));
     }
 
+    static Stream<Arguments> leftOut() {
+        return Stream.of(
+                Arguments.of(new Job().with("failed"), "does not write this field"),
+                Arguments.of(new Secret("hash"), "does not write this field"),
+                Arguments.of(new Invoice(new Stamp()), "never read"),
+                Arguments.of(new Result(new Page().with("a")), "0 of its 1"),
+                Arguments.of(new Parent().withChild(), "does not find its elements"),
+                Arguments.of(new Cache(new Recent(true)), "access order"));
+    }
+
     @ParameterizedTest
-    @MethodSource("changed")
+    @MethodSource({"changed", "leftOut"})
     void aStateThatWouldChangeIsRefusedWithItsFieldAndARemedy(Object state, String remedy) {
         assertThatThrownBy(() -> json(state).write(state))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -318,19 +318,6 @@ class OwnGroupsTest {
     }
 
     @Test
-    void aVoterThatIsDecommissionedWhileItStartsGivesUpItsVote() {
-        try (Platform platform = new Platform("expect = 3\ninitial-members = [node-1, node-2, node-3]")) {
-            Platform.Instance voter = platform.start(3).get(2);
-            platform.await("three vote", () -> platform.voters().size() == 3);
-            platform.crash(List.of(voter));
-
-            platform.await(platform.restart(voter).coordination.decommission(Duration.ofSeconds(20)));
-
-            assertThat(platform.voters()).containsExactlyInAnyOrder("node-1", "node-2");
-        }
-    }
-
-    @Test
     void aNodeThatIsDecommissionedWhileItWaitsForItsClusterKeepsNoVote() {
         try (Platform platform = new Platform("expect = 3\ninitial-members = [node-1, node-2, node-3]")) {
             Platform.Instance waiting = platform.launch(1, "").get(0);

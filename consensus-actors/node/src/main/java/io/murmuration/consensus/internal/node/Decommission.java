@@ -37,6 +37,9 @@ public final class Decommission {
     public record Request(Duration patience, boolean lastMayGo, CompletableFuture<Void> done)
             implements ReplicaHostCommand {}
 
+    /** Whether the last live replica of the group may go, and the error if it must stay. */
+    record Last(Ending ending, String refusal) {}
+
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
@@ -51,27 +54,16 @@ public final class Decommission {
     private final GroupAdmin group;
     private final Supplier<Leaver> leaver;
     private final Silence silence;
-    private final Ending ending;
-    private final String lastReplica;
+    private final Last last;
     private final long untilNanos;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-    /**
-     * @param leaver called before each step, on the client's threads
-     * @param lastReplica the error if the last live replica of the group must stay
-     */
-    Decommission(
-            String name,
-            GroupClient groupClient,
-            Supplier<Leaver> leaver,
-            Duration patience,
-            Ending ending,
-            String lastReplica) {
+    /** @param leaver called before each step, on the client's threads */
+    Decommission(String name, GroupClient groupClient, Supplier<Leaver> leaver, Duration patience, Last last) {
         this.name = name;
         this.groupClient = groupClient;
         this.leaver = leaver;
-        this.ending = ending;
-        this.lastReplica = lastReplica;
+        this.last = last;
         group = new GroupAdmin(groupClient.within(ANSWER));
         Duration half = patience.dividedBy(2);
         silence = new Silence(half.compareTo(GONE_AFTER) < 0 ? half : GONE_AFTER);
@@ -135,10 +127,10 @@ public final class Decommission {
         switch (step.deed()) {
             case NOTHING -> gone.complete(null);
             case ALONE -> {
-                if (ending.allows(status)) {
+                if (last.ending().allows(status)) {
                     gone.complete(null);
                 } else {
-                    gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, lastReplica));
+                    gone.completeExceptionally(CoordinationException.refused(Reason.CHANGE_REFUSED, last.refusal()));
                 }
             }
             case ASK ->

@@ -477,9 +477,11 @@ final class ReplicaHost {
                 () -> new Leaver(
                         replica, forgetful, isStore ? located.keySet() : Set.of(), isStore ? List.of() : nodesOfStore),
                 request.patience(),
-                mayEndGroups(request) ? Ending.ALLOWED : withData,
-                "no other replica of group '" + group + "' is alive, so its data would be gone with node " + node
-                        + (isStore ? ": start another node first" : ": run the group on another node first"));
+                new Decommission.Last(
+                        mayEndGroups(request) ? Ending.ALLOWED : withData,
+                        "no other replica of group '" + group + "' is alive, so its data would be gone with node "
+                                + node
+                                + (isStore ? ": start another node first" : ": run the group on another node first")));
     }
 
     private void onAdmissionAnswered(AdmissionAnswered answered) {
@@ -491,6 +493,13 @@ final class ReplicaHost {
             String why =
                     String.valueOf(Objects.requireNonNull(answered.failure()).getMessage());
             publish.accept(new CoordinationEvent.Stopped("group '" + each.name + "' rejected this node: " + why));
+        }
+    }
+
+    private void noteNodes(HostedReplica each) {
+        if (each.name.equals(Coordination.STORE)) {
+            votersOfStore = each.votingNodes();
+            nodesOfStore = each.addresses.stream().map(ReplicaAddress::node).toList();
         }
     }
 
@@ -520,10 +529,7 @@ final class ReplicaHost {
             CoordinationEvent before = each.knownLeader();
             each.addresses = reconfigured.addresses();
             each.configuration = reconfigured.configuration();
-            if (isStore) {
-                votersOfStore = each.votingNodes();
-                nodesOfStore = each.addresses.stream().map(ReplicaAddress::node).toList();
-            }
+            noteNodes(each);
             CoordinationEvent now = each.knownLeader();
             if (isStore && now != null && !now.equals(before)) {
                 // A new replica knows the leader's id before it knows the leader's node.

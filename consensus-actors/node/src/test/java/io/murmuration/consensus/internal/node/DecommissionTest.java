@@ -4,6 +4,7 @@ import static io.murmuration.consensus.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigUtil;
 import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.TestNode;
 import io.murmuration.consensus.autopilot.DecommissionPlan;
@@ -16,6 +17,7 @@ import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.machine.FeatureLevel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A removed replica leaves a group that still has a majority. */
 @Tag("real-time")
@@ -191,6 +194,28 @@ class DecommissionTest {
         assertThat(get(admin.status()).replicas())
                 .extracting(replica -> replica.address().node())
                 .containsExactly("c");
+    }
+
+    @Test
+    void aReplicaThatHasNotStartedIsRemovedToo(@TempDir Path folder) {
+        TestNode voter = TestNode.joined("a", "murmuration.consensus.expect = 1", List.of());
+        nodes.add(voter);
+        get(voter.coordination.start());
+        GroupAdmin admin = voter.coordination.admin().within(PATIENCE);
+        String onDisk = "murmuration.consensus { expect = 0, autopilot.voters = 1, storage = disk, data-dir = "
+                + ConfigUtil.quoteString(folder.toString()) + " }";
+        try (TestNode before = TestNode.joined("b", onDisk, List.of(voter))) {
+            get(before.coordination.start());
+            await().atMost(PATIENCE).until(() -> addresses(admin).size() == 2);
+            before.leave();
+        }
+
+        try (TestNode again = TestNode.joined("b", onDisk, List.of(voter))) {
+            get(again.coordination.decommission(PATIENCE));
+
+            assertThat(addresses(admin)).extracting(ReplicaAddress::node).containsExactly("a");
+            again.leave();
+        }
     }
 
     private static List<ReplicaAddress> addresses(GroupAdmin admin) {
