@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -118,9 +119,6 @@ public final class Copies {
     private static final String NOT_WRITTEN = "Jackson does not write this field, as after @JsonIgnore on a method of"
             + " its name; let it, or make the field itself transient or @JsonIgnore";
 
-    /** The field that holds an object of Kotlin or of Scala. */
-    private static final Set<String> SINGLETONS = Set.of("INSTANCE", "MODULE$");
-
     /** So many levels of fields go into the hash of an element. */
     private static final int HASHED_LEVELS = 3;
 
@@ -157,7 +155,7 @@ public final class Copies {
      * How the objects of a class are compared.
      *
      * @param refusal why no copy of it can be trusted; usually null
-     * @param singleton the one object of a class that is compared by identity; usually null
+     * @param constants its objects in static fields, if it is compared by identity; usually none
      * @param properties null unless Jackson writes it field by field
      * @param values how it is compared unless it has properties or elements
      * @param kinds the classes that the copy of a collection must have
@@ -166,7 +164,7 @@ public final class Copies {
      */
     private record Shape(
             @Nullable String refusal,
-            @Nullable Object singleton,
+            List<Object> constants,
             @Nullable List<Property> properties,
             Values values,
             List<Class<?>> kinds,
@@ -233,14 +231,14 @@ public final class Copies {
                 mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
         String refusal = isKnown ? null : refusalOf(type, declared);
         boolean isClosed = !isKnown && !fieldsOf(type).allMatch(Copies::isOpen);
-        Object singleton = isKnown ? null : singletonOf(type);
+        List<Object> constants = isKnown || hasEquals(type) ? List.of() : constantsOf(type);
         // The getters of a class such as BitSet do not show its fields.
         boolean showsFields = Throwable.class.isAssignableFrom(type) || !(isKnown || isClosed || isCollection(type));
         if (writer instanceof BeanSerializerBase && showsFields) {
             List<Property> properties = propertiesOf(type, writer);
             return new Shape(
                     refusal != null ? refusal : neverRead(declared, properties),
-                    singleton,
+                    constants,
                     properties,
                     Values.FIELDS,
                     List.of(),
@@ -256,7 +254,7 @@ public final class Copies {
         }
         return new Shape(
                 refusal,
-                singleton,
+                constants,
                 null,
                 values,
                 isKnown
@@ -302,16 +300,24 @@ public final class Copies {
         return config.getAnnotationIntrospector().findPropertyIgnoralByName(config, declared);
     }
 
-    private static @Nullable Object singletonOf(Class<?> type) {
-        for (Field each : type.getDeclaredFields()) {
-            if (SINGLETONS.contains(each.getName())
-                    && Modifier.isStatic(each.getModifiers())
-                    && !hasEquals(type)
-                    && each.trySetAccessible()) {
-                return new AnnotatedField(null, each, null).getValue(null);
-            }
-        }
-        return null;
+    /** Looks where constants are usual: in the class, in its supertypes, and in the classes around it. */
+    private static List<Object> constantsOf(Class<?> type) {
+        Set<Class<?>> homes = new LinkedHashSet<>(ClassUtil.findRawSuperTypes(type, Object.class, true));
+        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getEnclosingClass)
+                .forEach(homes::add);
+        return homes.stream()
+                .flatMap(each -> Stream.of(each.getDeclaredFields()))
+                .filter(field -> isConstant(field) && field.getType().isAssignableFrom(type))
+                .filter(Field::trySetAccessible)
+                .map(field -> new AnnotatedField(null, field, null).getValue(null))
+                .filter(type::isInstance)
+                .toList();
+    }
+
+    /** A singleton that is created at its first use cannot be final. */
+    private static boolean isConstant(Field field) {
+        return Modifier.isStatic(field.getModifiers())
+                && (Modifier.isFinal(field.getModifiers()) || field.getName().equalsIgnoreCase("instance"));
     }
 
     private static boolean isCollection(Class<?> type) {
@@ -609,9 +615,10 @@ public final class Copies {
             Shape shape = shapeOf(original.getClass());
             if (shape.refusal() != null) {
                 return Change.of(shape.refusal());
-            } else if (original == shape.singleton() && original.getClass() == copy.getClass()) {
-                return Change.of("the singleton " + original.getClass().getName() + " is read as a second object; use"
-                        + " an enum, or give it equals, as a record or a data object of Kotlin has");
+            } else if (shape.constants().contains(original) && original.getClass() == copy.getClass()) {
+                return Change.of(
+                        "a constant or singleton of " + original.getClass().getName() + " is read as a second"
+                                + " object; use an enum, or give it equals, as a record or a data object of Kotlin has");
             }
             List<Property> properties = shape.properties();
             return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);

@@ -134,6 +134,16 @@ class LibrariesTest {
         static final Open INSTANCE = new Open();
     }
 
+    interface Stage {
+        Stage FIRST = new Step();
+    }
+
+    static class Step implements Stage {
+        static final Step EMPTY = new Step();
+    }
+
+    private static final Step LAST = new Step();
+
     static final class Money {
         final BigDecimal amount;
 
@@ -202,6 +212,9 @@ class LibrariesTest {
                         Map.of(),
                         "in a wrapper"),
                 Arguments.of(Open.INSTANCE, new Open(), "singleton"),
+                Arguments.of(Step.EMPTY, new Step(), "constant"),
+                Arguments.of(List.of(Stage.FIRST), List.of(new Step()), "constant"),
+                Arguments.of(LAST, new Step(), "constant"),
                 Arguments.of(calendar("2027-03-01T00:30:00+02:00"), calendar("2027-02-28T22:30:00Z"), "not equal"),
                 Arguments.of(new QName("shop", "order", "s"), new QName("shop", "order"), "prefix"),
                 Arguments.of(
