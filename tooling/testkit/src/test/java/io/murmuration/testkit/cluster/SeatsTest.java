@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmuration.consensus.CoordinationEvent;
+import io.murmuration.consensus.GroupAdmin;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which nodes have replicas after nodes were removed, replaced or isolated. */
 @Tag("cluster")
@@ -89,6 +92,62 @@ class SeatsTest {
             cluster.await(cluster.leader().coordination().admin().remove(replicaOf(cluster, staying)));
 
             cluster.await("the node has a replica again", () -> members(cluster).contains(staying.name()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remove", "demote"})
+    void noVoterGoesIfTheRestCountsOnOneThatHasJustBeenLost(String how) {
+        try (Cluster cluster = start(3)) {
+            List<Node> followers = new ArrayList<>(cluster.nodes());
+            followers.remove(cluster.leader());
+            GroupAdmin admin = cluster.leader().coordination().admin();
+            long goes = replicaOf(cluster, followers.get(0));
+
+            cluster.faults().isolate(followers.get(1));
+
+            assertThatThrownBy(
+                            () -> cluster.await(how.equals("remove") ? admin.remove(goes) : admin.reseat(0, goes, 0)))
+                    .isInstanceOf(CoordinationException.class)
+                    .hasMessageContaining(followers.get(1).name());
+            assertThat(voters(cluster)).contains(followers.get(0).name());
+            cluster.await(cluster.leader().coordination().kv().put("/after", "written"));
+        }
+    }
+
+    @Test
+    void aVoterThatHasJustCrashedCanBeRemoved() {
+        try (Cluster cluster = start(3)) {
+            Node dead = cluster.follower();
+            long replica = replicaOf(cluster, dead);
+
+            cluster.faults().crash(dead);
+            cluster.await(cluster.leader().coordination().admin().remove(replica));
+
+            assertThat(members(cluster)).hasSize(2).doesNotContain(dead.name());
+        }
+    }
+
+    @Test
+    void aLearnerThatHasJustBeenLostIsNotPromoted() {
+        try (Cluster cluster = start(4)) {
+            cluster.await(
+                    "one replica is a learner",
+                    () -> voters(cluster).size() == 3 && members(cluster).size() == 4);
+            Node learner = cluster.nodes().stream()
+                    .filter(node -> !voters(cluster).contains(node.name()))
+                    .findFirst()
+                    .orElseThrow();
+            long replica = replicaOf(cluster, learner);
+            cluster.time().advance(Duration.ofSeconds(2));
+
+            cluster.faults().isolate(learner);
+
+            assertThatThrownBy(() -> cluster.await(
+                            cluster.leader().coordination().admin().promote(replica)))
+                    .isInstanceOf(CoordinationException.class)
+                    .hasMessageContaining(learner.name());
+            assertThat(voters(cluster)).hasSize(3).doesNotContain(learner.name());
         }
     }
 
