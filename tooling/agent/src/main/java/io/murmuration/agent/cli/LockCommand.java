@@ -24,6 +24,8 @@ import picocli.CommandLine.Parameters;
             "",
             "The fencing token is in MURMURATION_LOCK_TOKEN. With --hold, the command gets a",
             "SIGTERM after four fifths of that time, and a SIGKILL after nine tenths.",
+            "Both come up to a fifth sooner if it has more processes than a tenth of that",
+            "time has milliseconds.",
             "",
             "The same goes for --ttl while the lease cannot be renewed, so the command ends",
             "before another can get the lock. If this process is killed or stays paused, its",

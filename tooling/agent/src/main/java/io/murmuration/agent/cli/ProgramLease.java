@@ -13,14 +13,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that is renewed while a program runs, and that holds the program's lock or leadership; or
  * the claim of the queue's item on which the program works.
  * The program gets a SIGTERM when no renewal has succeeded for four fifths of the TTL, and is
- * killed after nine tenths, before the lease can expire and another process acquires the lock. The
- * lock is released only after the program has ended.
+ * killed after nine tenths, before the lease can expire and another process acquires the lock. Both
+ * come sooner for {@linkplain Watchdog#marginNanos very many processes}. The lock is released only
+ * after the program has ended.
  */
 final class ProgramLease implements AutoCloseable {
 
@@ -37,6 +40,14 @@ final class ProgramLease implements AutoCloseable {
      */
     private record Requests(String renewal, String gone, String method, String end) {}
 
+    /** A time at whose end another may get the lock. */
+    private record Term(long beganNanos, long nanos) {
+
+        long untilKill(Watchdog program) {
+            return beganNanos + nanos - program.marginNanos(nanos) - System.nanoTime();
+        }
+    }
+
     private final NodeClient client;
     private final String id;
     private final Requests requests;
@@ -47,11 +58,18 @@ final class ProgramLease implements AutoCloseable {
     private volatile @Nullable Watchdog running;
 
     private volatile boolean lost;
+    private final AtomicBoolean signalled = new AtomicBoolean();
     private boolean closed;
     private volatile long confirmedNanos;
 
-    /** When the watchdog kills the program for its {@link #limit}; null if it has none. */
-    private volatile @Nullable Long limitNanos;
+    /** The program's {@link #limit}; null if it has none. */
+    private volatile @Nullable Term limit;
+
+    /** The margins with which the watchdog was told its time. */
+    private volatile long toldMarginNanos;
+
+    /** Keeps an older time from reaching the watchdog after a newer one. */
+    private final Object telling = new Object();
 
     private @Nullable ScheduledFuture<?> end;
     private @Nullable String release;
@@ -130,11 +148,20 @@ final class ProgramLease implements AutoCloseable {
     private void tellWatchdog() {
         Watchdog program = running;
         if (program != null) {
-            long now = System.nanoTime();
-            long left = confirmedNanos + ttlNanos / 10 * 9 - now;
-            Long limit = limitNanos;
-            program.killAfter(Duration.ofNanos(limit == null ? left : Math.min(left, limit - now)));
+            synchronized (telling) {
+                toldMarginNanos = margins(program);
+                program.killAfter(Duration.ofNanos(
+                        terms().mapToLong(term -> term.untilKill(program)).min().orElseThrow()));
+            }
         }
+    }
+
+    private Stream<Term> terms() {
+        return Stream.concat(Stream.of(new Term(confirmedNanos, ttlNanos)), Stream.ofNullable(limit));
+    }
+
+    private long margins(Watchdog program) {
+        return terms().mapToLong(term -> program.marginNanos(term.nanos())).sum();
     }
 
     /**
@@ -170,13 +197,19 @@ final class ProgramLease implements AutoCloseable {
      * nothing to stop.
      */
     private void checkExpiry() {
-        if (running == null) {
+        Watchdog program = running;
+        if (program == null) {
             return;
         }
-        long unconfirmed = System.nanoTime() - confirmedNanos;
-        if (unconfirmed >= ttlNanos / 10 * 8) {
-            lose(unconfirmed >= ttlNanos / 10 * 9);
+        if (margins(program) != toldMarginNanos) {
+            tellWatchdog();
         }
+        terms().forEach(term -> {
+            long left = term.untilKill(program);
+            if (left <= term.nanos() / 10) {
+                lose(left <= 0);
+            }
+        });
     }
 
     /** Stops the program and its child processes. */
@@ -197,14 +230,18 @@ final class ProgramLease implements AutoCloseable {
      * four fifths of that time, with SIGKILL after nine tenths.
      */
     void limit(Duration hold) {
-        limitNanos = System.nanoTime() + hold.toNanos() / 10 * 9;
+        limit = new Term(System.nanoTime(), hold.toNanos());
+        every(Math.max(1, hold.toMillis() / 20), this::checkExpiry);
         every(hold.toMillis() * 8 / 10, () -> lose(false));
         every(hold.toMillis() * 9 / 10, () -> lose(true));
     }
 
     private void lose(boolean kill) {
         lost = true;
-        stop(kill);
+        // Many programs take a second SIGTERM for an order to end at once.
+        if (kill || !signalled.getAndSet(true)) {
+            stop(kill);
+        }
     }
 
     /** Sets a path that is requested with DELETE before the lease is revoked. */

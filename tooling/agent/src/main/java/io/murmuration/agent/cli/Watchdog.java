@@ -40,6 +40,8 @@ final class Watchdog implements AutoCloseable {
     private static final long LOOK_MILLIS = 20;
     private static final long FOLLOW_MILLIS = 500;
 
+    private static final long NANOS_PER_PROCESS = TimeUnit.MILLISECONDS.toNanos(1);
+
     /** A pipe keeps 512 bytes together. The line of a timer could split a longer one. */
     private static final int IDS_PER_LINE = 50;
 
@@ -203,6 +205,14 @@ final class Watchdog implements AutoCloseable {
         return helper.redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
+    }
+
+    /**
+     * Returns how long before the end of this time the program must be killed. That is a tenth of
+     * it, or up to three tenths for so many processes that a tenth would not do to find them all.
+     */
+    long marginNanos(long nanos) {
+        return Math.max(nanos / 10, Math.min(nanos / 10 * 3, family.size() * NANOS_PER_PROCESS));
     }
 
     /** Has the guard kill all after this time, unless this is called again before. */

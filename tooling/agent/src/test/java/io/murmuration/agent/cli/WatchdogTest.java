@@ -145,6 +145,28 @@ class WatchdogTest {
         }
     }
 
+    @Test
+    void theMarginGrowsWithTheProcessesOfTheProgram() throws Exception {
+        String script = "for each in $(seq 199); do sleep 600 >/dev/null & done; echo started; wait";
+        try (Watchdog watchdog = Watchdog.start()) {
+            Process program = watchdog.run(new ProcessBuilder("sh", "-c", "trap '' TERM; " + script));
+            try {
+                program.inputReader().readLine();
+                watchdog.stop(false); // This looks for the children, which ignore the signal.
+
+                assertThat(marginMillis(watchdog, 10_000)).isEqualTo(1_000);
+                assertThat(marginMillis(watchdog, 1_000)).isEqualTo(200);
+                assertThat(marginMillis(watchdog, 500)).isEqualTo(150);
+            } finally {
+                watchdog.stop(true);
+            }
+        }
+    }
+
+    private static long marginMillis(Watchdog watchdog, long millis) {
+        return TimeUnit.NANOSECONDS.toMillis(watchdog.marginNanos(TimeUnit.MILLISECONDS.toNanos(millis)));
+    }
+
     /** One process for each would take longer than the rest of a lease. */
     @Test
     void theGuardStartsNoProcessForEachZombie(@TempDir Path folder) throws Exception {
