@@ -300,7 +300,7 @@ public final class Copies {
         return config.getAnnotationIntrospector().findPropertyIgnoralByName(config, declared);
     }
 
-    /** Looks where constants are usual: in the class, in its supertypes, and in the classes around it. */
+    /** Looks where constants are usual: in the class, its supertypes, and the classes around it. */
     private static List<Object> constantsOf(Class<?> type) {
         Set<Class<?>> homes = new LinkedHashSet<>(ClassUtil.findRawSuperTypes(type, Object.class, true));
         Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getEnclosingClass)
@@ -618,7 +618,7 @@ public final class Copies {
             } else if (shape.constants().contains(original) && original.getClass() == copy.getClass()) {
                 return Change.of(
                         "a constant or singleton of " + original.getClass().getName() + " is read as a second"
-                                + " object; use an enum, or give it equals, as a record or a data object of Kotlin has");
+                                + " object; use an enum, or give it equals, as a record or Kotlin's data object has");
             }
             List<Property> properties = shape.properties();
             return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);
