@@ -20,7 +20,6 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
@@ -46,8 +45,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Properties;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -116,8 +119,16 @@ public final class Copies {
     private static final String OWN_FORMAT =
             ". A class with @JsonValue or a serializer must keep each field that is not transient or @JsonIgnore";
 
-    private static final String NOT_WRITTEN = "Jackson does not write this field, as after @JsonIgnore on a method of"
-            + " its name; let it, or make the field itself transient or @JsonIgnore";
+    private static final String NOT_WRITTEN = "Jackson does not write this field, as after @JsonIgnoreProperties or"
+            + " @JsonIgnore on a method of its name; let it, or make the field itself transient or @JsonIgnore";
+
+    /** Jackson reads null as one of these if the field has its class. */
+    private static final List<Object> ABSENT = List.of(
+            Optional.empty(),
+            OptionalInt.empty(),
+            OptionalLong.empty(),
+            OptionalDouble.empty(),
+            NullNode.getInstance());
 
     /** So many levels of fields go into the hash of an element. */
     private static final int HASHED_LEVELS = 3;
@@ -155,7 +166,7 @@ public final class Copies {
      * How the objects of a class are compared.
      *
      * @param refusal why no copy of it can be trusted; usually null
-     * @param constants its objects in static fields, if it is compared by identity; usually none
+     * @param constants its static fields that may hold one of its objects
      * @param properties null unless Jackson writes it field by field
      * @param values how it is compared unless it has properties or elements
      * @param kinds the classes that the copy of a collection must have
@@ -164,7 +175,7 @@ public final class Copies {
      */
     private record Shape(
             @Nullable String refusal,
-            List<Object> constants,
+            List<AnnotatedField> constants,
             @Nullable List<Property> properties,
             Values values,
             List<Class<?>> kinds,
@@ -231,7 +242,7 @@ public final class Copies {
                 mapper.getSerializationConfig().introspectClassAnnotations(type).getClassInfo();
         String refusal = isKnown ? null : refusalOf(type, declared);
         boolean isClosed = !isKnown && !fieldsOf(type).allMatch(Copies::isOpen);
-        List<Object> constants = isKnown || hasEquals(type) ? List.of() : constantsOf(type);
+        List<AnnotatedField> constants = isKnown ? List.of() : constantsOf(type);
         // The getters of a class such as BitSet do not show its fields.
         boolean showsFields = Throwable.class.isAssignableFrom(type) || !(isKnown || isClosed || isCollection(type));
         if (writer instanceof BeanSerializerBase && showsFields) {
@@ -285,9 +296,11 @@ public final class Copies {
         for (Property each : properties) {
             JsonProperty named = each.member().getAnnotation(JsonProperty.class);
             boolean isReadOnly = named != null && named.access() == JsonProperty.Access.READ_ONLY;
+            String name = named == null || named.value().isEmpty() ? each.name() : named.value();
             if (each.member() instanceof AnnotatedField field
+                    && each.isWritten()
                     && isData(field)
-                    && (isReadOnly || ignored.contains(each.name()))) {
+                    && (isReadOnly || ignored.contains(name))) {
                 return "the field " + each.name() + " is written, but never read; let Jackson read it, or make it"
                         + " transient";
             }
@@ -300,24 +313,22 @@ public final class Copies {
         return config.getAnnotationIntrospector().findPropertyIgnoralByName(config, declared);
     }
 
-    /** Looks where constants are usual: in the class, its supertypes, and the classes around it. */
-    private static List<Object> constantsOf(Class<?> type) {
-        Set<Class<?>> homes = new LinkedHashSet<>(ClassUtil.findRawSuperTypes(type, Object.class, true));
-        Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getEnclosingClass)
-                .forEach(homes::add);
-        return homes.stream()
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                .filter(field -> isConstant(field) && field.getType().isAssignableFrom(type))
-                .filter(Field::trySetAccessible)
-                .map(field -> new AnnotatedField(null, field, null).getValue(null))
-                .filter(type::isInstance)
+    /** Other classes are not searched, since that would load and initialize them. */
+    private static List<AnnotatedField> constantsOf(Class<?> type) {
+        return declaredBy(type)
+                .filter(field -> Modifier.isStatic(field.getModifiers()))
+                .filter(field -> field.getType().isAssignableFrom(type) && field.trySetAccessible())
+                .map(field -> new AnnotatedField(null, field, null))
                 .toList();
     }
 
-    /** A singleton that is created at its first use cannot be final. */
-    private static boolean isConstant(Field field) {
-        return Modifier.isStatic(field.getModifiers())
-                && (Modifier.isFinal(field.getModifiers()) || field.getName().equalsIgnoreCase("instance"));
+    private static boolean isConstant(Object value, Shape shape) {
+        for (AnnotatedField each : shape.constants()) {
+            if (each.getValue(null) == value) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isCollection(Class<?> type) {
@@ -367,15 +378,10 @@ public final class Copies {
             }
         }
         Optional.ofNullable(bean.findAnyGetter()).ifPresent(any -> properties.add(new Property(any.getName(), any)));
-        JsonIgnoreProperties.Value ignoral = ignoredBy(bean.getClassInfo());
-        Set<String> ignored = ignoral.getAllowSetters() ? Set.of() : ignoral.findIgnoredForSerialization();
         for (AnnotatedField each : bean.getClassInfo().fields()) {
             boolean isCompared = properties.stream()
                     .anyMatch(other -> each.getMember().equals(other.member().getMember()));
-            if (!isCompared
-                    && isData(each)
-                    && !ignored.contains(each.getName())
-                    && each.getAnnotated().trySetAccessible()) {
+            if (!isCompared && isData(each) && each.getAnnotated().trySetAccessible()) {
                 properties.add(new Property(each.getName(), each, false));
             }
         }
@@ -434,9 +440,12 @@ public final class Copies {
 
     /** Returns the fields of its objects, from the class up to its superclasses. */
     private static Stream<Field> fieldsOf(Class<?> type) {
+        return declaredBy(type).filter(field -> !Modifier.isStatic(field.getModifiers()));
+    }
+
+    private static Stream<Field> declaredBy(Class<?> type) {
         return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-                .flatMap(each -> Stream.of(each.getDeclaredFields()))
-                .filter(field -> !Modifier.isStatic(field.getModifiers()));
+                .flatMap(each -> Stream.of(each.getDeclaredFields()));
     }
 
     private static List<Field> fieldsOf(Class<?> type, String name) {
@@ -521,7 +530,11 @@ public final class Copies {
                 return ofClass(original, copy, "declare it as " + kind.getName() + ", or use a plain collection");
             }
         }
-        if (isByIdentity(original)) {
+        boolean isQueue = original instanceof Queue && !(original instanceof List);
+        if (isCollection(original.getClass()) != isCollection(copy.getClass())
+                || (isQueue && !(copy instanceof Queue))) {
+            return ofClass(original, copy, "declare the field or element with its type");
+        } else if (isByIdentity(original)) {
             return Change.of("the keys of an IdentityHashMap lose their identity; use a HashMap");
         } else if (mayHideOrder(original) && copy.getClass() != original.getClass()) {
             return ofClass(original, copy, "the wrapper may hide an order, so use a plain collection");
@@ -605,7 +618,7 @@ public final class Copies {
                 return null;
             } else if (original == null || copy == null) {
                 // A field that an older state lacks is null, whatever its type.
-                return Optional.empty().equals(copy) || copy instanceof NullNode
+                return copy != null && ABSENT.stream().anyMatch(each -> each.equals(copy))
                         ? null
                         : Change.of((copy == null ? "it is read as null" : "null is read as a value")
                                 + "; let the constructor and the annotations keep it");
@@ -615,10 +628,12 @@ public final class Copies {
             Shape shape = shapeOf(original.getClass());
             if (shape.refusal() != null) {
                 return Change.of(shape.refusal());
-            } else if (shape.constants().contains(original) && original.getClass() == copy.getClass()) {
+            } else if (isConstant(original, shape)
+                    && original.getClass() == copy.getClass()
+                    && !original.equals(copy)) {
                 return Change.of(
-                        "a constant or singleton of " + original.getClass().getName() + " is read as a second"
-                                + " object; use an enum, or give it equals, as a record or Kotlin's data object has");
+                        "a constant or singleton of " + original.getClass().getName() + " is read as an"
+                                + " object that is not equal to it; use an enum, or give it an equals that compares its values");
             }
             List<Property> properties = shape.properties();
             return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);
@@ -853,8 +868,12 @@ public final class Copies {
                 && first.compareTo(second) == 0;
     }
 
+    /** Two comparators of one class, as from {@code comparing}, may sort in different ways. */
     private static boolean isInOrder(Object copy) {
-        return copy instanceof LinkedHashSet || copy instanceof LinkedHashMap;
+        return copy instanceof LinkedHashSet
+                || copy instanceof LinkedHashMap
+                || copy instanceof SortedSet
+                || copy instanceof SortedMap;
     }
 
     private static Change ofSize(int original, int copy) {

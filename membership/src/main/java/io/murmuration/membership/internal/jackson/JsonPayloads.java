@@ -148,11 +148,20 @@ public final class JsonPayloads<T> {
      */
     byte[] writeExactly(T value, Function<byte[], T> reader) {
         return refusing(() -> {
-            byte[] payload = MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
-            COPIES.change(value, reader.apply(payload)).ifPresent(change -> {
-                throw new IllegalArgumentException(change);
-            });
+            byte[] payload = writeUnchecked(value);
+            requireUnchanged(value, reader.apply(payload));
             return payload;
+        });
+    }
+
+    byte[] writeUnchecked(T value) throws IOException {
+        return MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
+    }
+
+    /** @throws IllegalArgumentException if the copy differs */
+    void requireUnchanged(T value, T copy) {
+        COPIES.change(value, copy).ifPresent(change -> {
+            throw new IllegalArgumentException(change);
         });
     }
 

@@ -1,27 +1,32 @@
 package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.introspect.ObjectIdInfo;
 import com.fasterxml.jackson.databind.introspect.VisibilityChecker;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.murmuration.membership.UnreadablePayloadException;
 import java.io.IOException;
+import java.time.temporal.TemporalAccessor;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -39,27 +44,57 @@ public final class JsonStates<T> {
 
     private static final ThreadLocal<Set<String>> UNKNOWN = new ThreadLocal<>();
 
-    /** The names of the fields that say to which subclass an object belongs. */
-    private static final Set<String> KIND_FIELDS = new CopyOnWriteArraySet<>(Set.of("@type"));
-
-    private static final JsonMapper MAPPER = JsonPayloads.builder()
-            .annotationIntrospector(new KeepingUnknown())
-            .addModules(JsonPayloads.modules())
-            .addHandler(new NotingUnknown())
-            .build();
-
-    private static final ObjectReader TREES = MAPPER.reader()
-            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
-
-    /** Many classes have {@code ignoreUnknown} only so that they can be read. */
+    /** Learns how the classes of one state are written, and refuses what would lose fields. */
     private static final class KeepingUnknown extends JacksonAnnotationIntrospector {
 
         private static final long serialVersionUID = 1;
 
+        /** The names of the fields that say to which subclass an object belongs. */
+        private final CopyOnWriteArraySet<String> kindFields = new CopyOnWriteArraySet<>(Set.of("@type"));
+
+        private volatile boolean hasObjectIds;
+
+        /** Many classes have {@code ignoreUnknown} only so that they can be read. */
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
             return super.findPropertyIgnoralByName(config, annotated).withoutIgnoreUnknown();
+        }
+
+        /** Jackson would not report the fields that such a list lacks. */
+        @Override
+        public JsonIncludeProperties.Value findPropertyInclusionByName(MapperConfig<?> config, Annotated annotated) {
+            return JsonIncludeProperties.Value.all();
+        }
+
+        /** The old release would write the old name beside the new one, and either may be newer. */
+        @Override
+        public @Nullable List<PropertyName> findPropertyAliases(Annotated annotated) {
+            if (super.findPropertyAliases(annotated) != null) {
+                throw new IllegalArgumentException("a state cannot have @JsonAlias, which would lose the changes of"
+                        + " another release: add a field, and write both until no old node is left");
+            }
+            return null;
+        }
+
+        /** Jackson skips the values that a newer release has added to such an array. */
+        @Override
+        public JsonFormat.@Nullable Value findFormat(Annotated annotated) {
+            JsonFormat.Value format = super.findFormat(annotated);
+            boolean isTime = TemporalAccessor.class.isAssignableFrom(annotated.getRawType());
+            if (format != null && format.getShape() == JsonFormat.Shape.ARRAY && !isTime) {
+                throw new IllegalArgumentException(
+                        "a state cannot have the shape ARRAY, which would lose the fields of other releases");
+            }
+            return format;
+        }
+
+        @Override
+        public @Nullable ObjectIdInfo findObjectIdInfo(Annotated annotated) {
+            ObjectIdInfo info = super.findObjectIdInfo(annotated);
+            if (info != null) {
+                hasObjectIds = true;
+            }
+            return info;
         }
 
         /** Lombok gives the fields of a builder other names if they have defaults. */
@@ -96,7 +131,7 @@ public final class JsonStates<T> {
         public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
             JsonTypeInfo.Value info = super.findPolymorphicTypeInfo(config, annotated);
             if (info != null && info.getPropertyName() != null) {
-                KIND_FIELDS.add(info.getPropertyName());
+                kindFields.add(info.getPropertyName());
             }
             return info;
         }
@@ -113,6 +148,12 @@ public final class JsonStates<T> {
     }
 
     private final JsonPayloads<T> payloads;
+    private final KeepingUnknown classes = new KeepingUnknown();
+    private final JsonMapper reader = JsonPayloads.builder()
+            .annotationIntrospector(classes)
+            .addModules(JsonPayloads.modules())
+            .addHandler(new NotingUnknown())
+            .build();
 
     /** @throws IllegalArgumentException if the type is primitive */
     public JsonStates(Class<T> type) {
@@ -128,7 +169,7 @@ public final class JsonStates<T> {
         Set<String> unknown = new HashSet<>();
         UNKNOWN.set(unknown);
         try {
-            return new Read<>(payloads.read(MAPPER, json), unknown);
+            return new Read<>(payloads.read(reader, json), unknown);
         } finally {
             UNKNOWN.remove();
         }
@@ -159,19 +200,26 @@ public final class JsonStates<T> {
     /**
      * Does the same for a state that replaces one with unknown fields, and keeps these.
      *
-     * @throws IllegalStateException if it cannot tell where one of them belongs
+     * @throws IllegalStateException if it cannot tell where one belongs, or one changes the state
      */
     public byte[] write(T state, byte[] former) {
         byte[] json = write(state);
         // The application may have changed the objects that it has got.
         Read<T> before = read(former);
+        if (classes.hasObjectIds && !before.unknown().isEmpty()) {
+            // Such a field may refer to an object that has gone, or has another id now.
+            throw UnknownFields.notWhole(Collections.min(before.unknown()));
+        }
         try {
-            JsonNode next = TREES.readTree(json);
-            new UnknownFields(before.unknown(), KIND_FIELDS)
-                    .keep(TREES.readTree(former), TREES.readTree(write(before.state())), next);
-            return MAPPER.writeValueAsBytes(next);
-        } catch (IOException e) {
-            throw new IllegalArgumentException("the JSON of a state cannot be read again: " + e, e);
+            JsonNode next = ExactTrees.read(json);
+            JsonNode known = ExactTrees.read(payloads.writeUnchecked(before.state()));
+            new UnknownFields(before.unknown(), classes.kindFields).keep(ExactTrees.read(former), known, next);
+            byte[] merged = ExactTrees.write(next);
+            payloads.requireUnchanged(state, read(merged).state());
+            return merged;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalStateException(
+                    "this release cannot keep the fields that it does not know, since " + e.getMessage(), e);
         }
     }
 }

@@ -80,9 +80,7 @@ final class UnknownFields {
     private Map<String, JsonNode> unknownOf(JsonNode stored, JsonNode known) {
         Map<String, JsonNode> unknown = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> field : stored.properties()) {
-            if (!known.has(field.getKey())
-                    && names.contains(field.getKey())
-                    && !field.getValue().isNull()) {
+            if (!known.has(field.getKey()) && names.contains(field.getKey())) {
                 unknown.put(field.getKey(), field.getValue());
             }
         }
@@ -130,7 +128,7 @@ final class UnknownFields {
 
     private void refuseIfUnknown(JsonNode element) {
         for (String name : names) {
-            if (element.findValues(name).stream().anyMatch(value -> !value.isNull())) {
+            if (element.findValue(name) != null) {
                 throw notWhole(name);
             }
         }
@@ -163,7 +161,7 @@ final class UnknownFields {
         return objects.stream().map(Loose::place).toList();
     }
 
-    private static IllegalStateException notWhole(String field) {
+    static IllegalStateException notWhole(String field) {
         return new IllegalStateException("this release cannot tell where the field '" + ShownText.one(field)
                 + "' belongs, which it does not know: wait for the release that does, or name it in"
                 + " @JsonIgnoreProperties if it may go");

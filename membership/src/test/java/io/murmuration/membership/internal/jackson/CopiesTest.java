@@ -11,7 +11,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -334,9 +333,6 @@ class CopiesTest {
 
     record Invoice(Stamp value) {}
 
-    @JsonIgnoreProperties("value")
-    static class Ignoring extends Mutable {}
-
     @JsonFormat(shape = JsonFormat.Shape.OBJECT)
     @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.NONE)
     @SuppressWarnings("serial") // only Jackson writes it
@@ -617,7 +613,6 @@ class CopiesTest {
                 new Any(Map.of("n", List.of(1, 1.5, "a", true, Long.MAX_VALUE))),
                 new Maybe(Optional.empty()),
                 new Ring(),
-                new Ignoring().with("not stored"),
                 new Built.Builder().value("paid").build(),
                 new Top(List.copyOf(
                         Collections.unmodifiableMap(new TreeMap<>(TWO)).entrySet())),

@@ -3,13 +3,21 @@ package io.murmuration.membership.internal.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import io.murmuration.membership.UnreadablePayloadException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -140,6 +148,120 @@ class JsonStatesTest {
         assertThatThrownBy(() -> save(Flat.class, "{'city':'Rome','newer':1}", was -> was))
                 .hasMessageContaining("@JsonUnwrapped");
         assertThatThrownBy(() -> new JsonStates<>(Flat.class).write(new Flat())).hasMessageContaining("@JsonUnwrapped");
+    }
+
+    record Aliased(@JsonAlias("name") String fullName) {}
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record Point(int x) {}
+
+    @Test
+    void soIsOneThatWouldLoseTheWritesOfAnotherRelease() {
+        assertThatThrownBy(() -> new JsonStates<>(Aliased.class).write(new Aliased("ann")))
+                .hasMessageContaining("@JsonAlias");
+        assertThatThrownBy(() -> new JsonStates<>(Point.class).write(new Point(1)))
+                .hasMessageContaining("ARRAY");
+    }
+
+    record Measured(Map<String, Object> values, double offset) {}
+
+    @Test
+    void numbersAndNullsKeepTheirText() {
+        String stored = "{'values':{'sum':1.2345678E7},'offset':-0.0,'newer':[1.2345678E7,-0.0,1.50],'until':null}";
+
+        assertThat(save(Measured.class, stored, was -> was)).isEqualTo(stored);
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+    @JsonSubTypes(@JsonSubTypes.Type(name = "card", value = Card.class))
+    interface Means {}
+
+    record Card(String type) implements Means {}
+
+    @Test
+    void aNameThatAnObjectHasTwiceStaysTwice() {
+        String stored = "{'type':'card','type':'VISA','newer':{'type':'bank','type':'SEPA'}}";
+
+        assertThat(save(Means.class, stored, was -> was)).isEqualTo(stored);
+    }
+
+    record Plan(String kind) {}
+
+    @Test
+    void theSubtypesOfAnotherStateDoNotCount() {
+        save(Bill.class, "{'payment':{'kind':'charge','charged':5}}", was -> was);
+
+        assertThat(save(Plan.class, "{'kind':'basic','newer':1}", was -> new Plan("gold")))
+                .isEqualTo("{'kind':'gold','newer':1}");
+    }
+
+    @JsonIncludeProperties("count")
+    record Listed(int count) {}
+
+    @Test
+    void aListOfTheKnownFieldsDropsNoOther() {
+        assertThat(save(Listed.class, "{'count':1,'newer':2}", was -> new Listed(2)))
+                .isEqualTo("{'count':2,'newer':2}");
+    }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.IntSequenceGenerator.class)
+    static final class Seat {
+        String name;
+    }
+
+    record Seats(List<Seat> all) {}
+
+    @Test
+    void anUnknownFieldThatMayReferToAnObjectIsNotSaved() {
+        String stored = "{'all':[{'@id':1,'name':'a'},{'@id':2,'name':'b'}],'preferred':1}";
+
+        assertThatThrownBy(() ->
+                        save(Seats.class, stored, was -> new Seats(was.all().subList(1, 2))))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("'preferred'");
+    }
+
+    static final class Either {
+        @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXTERNAL_PROPERTY, property = "is")
+        @JsonSubTypes({
+            @JsonSubTypes.Type(name = "line", value = Line.class),
+            @JsonSubTypes.Type(name = "map", value = HashMap.class)
+        })
+        Object value;
+    }
+
+    @Test
+    void aKeptFieldThatWouldChangeTheStateIsNotSaved() {
+        String stored = "{'value':{'item':'pen','count':1,'newer':2},'is':'line'}";
+
+        assertThatThrownBy(() -> save(Either.class, stored, was -> {
+                    was.value = new HashMap<>(Map.of("count", 1));
+                    return was;
+                }))
+                .isInstanceOf(IllegalStateException.class);
+    }
+
+    @JsonIgnoreProperties("coupon")
+    record AddedAgain(String coupon) {}
+
+    @Test
+    void aFieldWhoseNameTheClassDropsIsRefused() {
+        assertThatThrownBy(() -> new JsonStates<>(AddedAgain.class).write(new AddedAgain("SAVE10")))
+                .hasMessageContaining(".coupon");
+    }
+
+    static final class Tagged {
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        List<String> tags;
+    }
+
+    @Test
+    void aFormerStateThatCouldNotBeSavedCanBeReplaced() {
+        assertThat(save(Tagged.class, "{'removed':1}", was -> {
+                    was.tags = List.of("a");
+                    return was;
+                }))
+                .isEqualTo("{'tags':['a'],'removed':1}");
     }
 
     @Test

@@ -20,8 +20,10 @@ import com.google.protobuf.Timestamp;
 import java.math.BigDecimal;
 import java.util.AbstractList;
 import java.util.AbstractMap;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.List;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.xml.datatype.DatatypeFactory;
 import javax.xml.namespace.QName;
@@ -134,15 +137,31 @@ class LibrariesTest {
         static final Open INSTANCE = new Open();
     }
 
-    interface Stage {
-        Stage FIRST = new Step();
-    }
-
-    static class Step implements Stage {
+    static class Step {
         static final Step EMPTY = new Step();
+        static Step latest;
     }
 
-    private static final Step LAST = new Step();
+    record Digest(byte[] bytes) {
+        static final Digest NONE = new Digest(new byte[0]);
+    }
+
+    record Level(int value) {
+        static final Level LOW = new Level(1);
+    }
+
+    /** Its initializer fails, as for a setting that is missing. */
+    static final class Service {
+        static final Object LOCK = Integer.valueOf("unset");
+
+        static final class State {}
+    }
+
+    private static Set<String> sortedBy(Function<String, Character> key) {
+        Set<String> sorted = new TreeSet<>(Comparator.comparing(key));
+        sorted.addAll(List.of("az", "by"));
+        return sorted;
+    }
 
     static final class Money {
         final BigDecimal amount;
@@ -213,8 +232,11 @@ class LibrariesTest {
                         "in a wrapper"),
                 Arguments.of(Open.INSTANCE, new Open(), "singleton"),
                 Arguments.of(Step.EMPTY, new Step(), "constant"),
-                Arguments.of(List.of(Stage.FIRST), List.of(new Step()), "constant"),
-                Arguments.of(LAST, new Step(), "constant"),
+                Arguments.of(Digest.NONE, new Digest(new byte[0]), "constant"),
+                Arguments.of(List.of(1), asScala(List.of(1)).toList(), "with its type"),
+                Arguments.of(new HashMap<>(Map.of(1, 2)), scalaMap(2), "with its type"),
+                Arguments.of(new ArrayDeque<>(List.of(1)), new ArrayList<>(List.of(1)), "with its type"),
+                Arguments.of(sortedBy(text -> text.charAt(0)), sortedBy(text -> text.charAt(1)), "[0]"),
                 Arguments.of(calendar("2027-03-01T00:30:00+02:00"), calendar("2027-02-28T22:30:00Z"), "not equal"),
                 Arguments.of(new QName("shop", "order", "s"), new QName("shop", "order"), "prefix"),
                 Arguments.of(
@@ -242,6 +264,8 @@ class LibrariesTest {
         List<Integer> many = Collections.nCopies(100_000, 1);
         return Stream.of(
                 Arguments.of(NOTED, new Ticket("call back")),
+                Arguments.of(Level.LOW, new Level(1)),
+                Arguments.of(new Service.State(), new Service.State()),
                 Arguments.of(ImmutableList.of(1, 2, 3).subList(1, 3), new ArrayList<>(List.of(2, 3))),
                 Arguments.of(ImmutableMap.of(1, 2, 3, 4), new HashMap<>(Map.of(1, 2, 3, 4))),
                 Arguments.of(Collections.unmodifiableList(ImmutableList.of(1, 2)), List.of(1, 2)),
@@ -260,6 +284,16 @@ class LibrariesTest {
     @MethodSource("kept")
     void theStorageOfAKnownLibraryMayDiffer(Object original, Object copy) {
         assertThat(copies(new SimpleModule()).change(original, copy)).isEmpty();
+    }
+
+    @Test
+    void aSingletonThatIsCreatedAfterTheFirstCheckIsFound() {
+        Copies copies = copies(new SimpleModule());
+        assertThat(copies.change(new Step(), new Step())).isEmpty();
+
+        Step.latest = new Step();
+
+        assertThat(copies.change(Step.latest, new Step())).isPresent();
     }
 
     @Test
