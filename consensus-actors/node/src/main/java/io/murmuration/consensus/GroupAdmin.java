@@ -12,7 +12,6 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.GroupClient;
-import io.murmuration.consensus.internal.node.VoterCheck;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.store.MemberNotes;
@@ -79,16 +78,14 @@ public final class GroupAdmin {
         return ask("", id -> new Request.AddReplica(id, replica));
     }
 
-    /** Makes a learner a voter. Rejected if it does not answer, or has not caught up. */
+    /** Makes a learner a voter. */
     public CompletionStage<Void> promote(long replica) {
-        return VoterCheck.change(
-                groupClient, new Request.Reseat(0, replica, 0, 0), id -> new Request.PromoteReplica(id, replica));
+        return ask("", id -> new Request.PromoteReplica(id, replica));
     }
 
     /** Removes a replica permanently. Rejected if that would leave no live majority. */
     public CompletionStage<Void> remove(long replica) {
-        return VoterCheck.change(
-                groupClient, new Request.Reseat(0, 0, 0, replica), id -> new Request.RemoveReplica(id, replica));
+        return ask("", id -> new Request.RemoveReplica(id, replica));
     }
 
     /**
@@ -98,10 +95,7 @@ public final class GroupAdmin {
      * Also rejected if it concerns the leader, which must transfer leadership first.
      */
     public CompletionStage<Void> reseat(long promote, long demote, long remove) {
-        return VoterCheck.change(
-                groupClient,
-                new Request.Reseat(0, promote, demote, remove),
-                id -> new Request.Reseat(id, promote, demote, remove));
+        return ask("", id -> new Request.Reseat(id, promote, demote, remove));
     }
 
     /**

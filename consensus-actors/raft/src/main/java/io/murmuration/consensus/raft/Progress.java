@@ -49,6 +49,9 @@ public final class Progress {
     /** Whether it was heard between the last two checks. */
     private boolean activeBefore;
 
+    /** How many replies to entries and heartbeats have come from it. */
+    long replies;
+
     /** Whether no entries are sent until the peer is heard again. */
     boolean paused;
 
@@ -243,6 +246,11 @@ public final class Progress {
      */
     public boolean isHeard() {
         return recentActive || activeBefore;
+    }
+
+    /** Returns a number that rises with each of its replies. */
+    public long replies() {
+        return replies;
     }
 
     /** Says whether no entries may be sent for now. */

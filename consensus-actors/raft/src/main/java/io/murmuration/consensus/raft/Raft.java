@@ -286,9 +286,11 @@ public final class Raft {
         if (peer == null) {
             replica.counters.ignoredMessages++;
         } else if (message instanceof AppendReply reply) {
+            peer.replies++;
             replication.onAppendReply(reply, peer);
             transfer.proceed(peer);
         } else if (message instanceof HeartbeatReply reply) {
+            peer.replies++;
             replication.onHeartbeatReply(peer);
             reads.onHeartbeatReply(peer, reply.round());
         } else if (message instanceof AppendEntries || message instanceof Heartbeat) {

@@ -19,7 +19,9 @@ import io.murmuration.consensus.raft.Progress;
 import io.murmuration.consensus.raft.Proposal;
 import io.murmuration.consensus.raft.ReplicaSet;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * replaces the former replica of the same node, which is removed in the same change. No change is
  * started unless the voters before and after it both have a majority that responds and has caught
  * up. A dead voter is therefore removed only when its replacement has caught up.
+ *
+ * <p>A replica that has died counts as heard for about a second more. So a change of the voters
+ * first waits until those on which it counts have replied once more, which takes a heartbeat.
  *
  * <p>The group of the store expects no number of voters here: apart from the replacement of a
  * node's former replica, the autopilot proposes its changes.
@@ -39,9 +44,15 @@ final class ReconfigurationHandler {
 
     private static final byte[] NOTHING = {};
 
+    private static final String IN_PROGRESS = "another configuration change is in progress: retry when it is complete";
+
+    /** @param replies of each voter after the change, when it began to wait */
+    private record Waiting(long origin, long id, List<Change> changes, Map<Long, Long> replies) {}
+
     private final ReplicaContext context;
     private final CommandHandler commands;
     private final FeatureLevelHandler levels;
+    private @Nullable Waiting waiting;
     private long pendingIndex;
     private long pendingOrigin;
     private long pendingId;
@@ -97,7 +108,7 @@ final class ReconfigurationHandler {
         } else if (!now.isLearner(replica)) {
             refuse(origin, request.id(), name(replica) + " is not in the group: add it first");
         } else if (!hasCaughtUp(replica)) {
-            refuse(origin, request.id(), name(replica) + " does not respond, or has not caught up: retry when it has");
+            refuse(origin, request.id(), isBehind(replica));
         } else {
             change(origin, request.id(), promotion(replica), NOTHING);
         }
@@ -183,9 +194,65 @@ final class ReconfigurationHandler {
         String unsafe = unsafe(changes);
         if (unsafe != null) {
             refuse(origin, id, unsafe);
+        } else if (pendingIndex == 0
+                && !votersAfter(changes).equals(configuration().voters())) {
+            await(origin, id, changes);
         } else if (pendingIndex != 0 || !propose(origin, id, changes, addresses)) {
-            refuse(origin, id, "another configuration change is in progress: retry when it is complete");
+            refuse(origin, id, IN_PROGRESS);
         }
+    }
+
+    /** A request takes the place of the leader's own change, and of an earlier try of itself. */
+    private void await(long origin, long id, List<Change> changes) {
+        Waiting other = waiting;
+        if (other != null && other.origin() != Proposals.NO_CLIENT && (other.origin() != origin || other.id() != id)) {
+            refuse(origin, id, IN_PROGRESS);
+            return;
+        }
+        Map<Long, Long> replies = new HashMap<>();
+        ReplicaSet after = votersAfter(changes);
+        for (int i = 0; i < after.size(); i++) {
+            replies.put(after.at(i), replies(after.at(i)));
+        }
+        Waiting next = new Waiting(origin, id, changes, replies);
+        waiting = next;
+        settle(next);
+    }
+
+    /** Proposes or refuses the waiting change, if it is known by now who replies. */
+    private void settle(Waiting change) {
+        List<Long> promoted = change.changes().stream()
+                .filter(each -> each.type() == ChangeType.ADD_VOTER)
+                .map(Change::replica)
+                .toList();
+        String unsafe = promoted.stream()
+                .filter(each -> !hasCaughtUp(each))
+                .findFirst()
+                .map(ReconfigurationHandler::isBehind)
+                .orElse(unsafe(change.changes()));
+        List<Long> replied = change.replies().keySet().stream()
+                .filter(each -> each == context.raft().id()
+                        || replies(each) > change.replies().getOrDefault(each, 0L))
+                .filter(this::hasCaughtUp)
+                .toList();
+        if (unsafe != null) {
+            waiting = null;
+            refuse(change.origin(), change.id(), unsafe);
+        } else if (pendingIndex == 0 && replied.size() > change.replies().size() / 2 && replied.containsAll(promoted)) {
+            waiting = null;
+            if (!propose(change.origin(), change.id(), change.changes(), NOTHING)) {
+                refuse(change.origin(), change.id(), IN_PROGRESS);
+            }
+        }
+    }
+
+    private long replies(long replica) {
+        Progress progress = context.raft().tracker().get(replica);
+        return progress == null ? 0 : progress.replies();
+    }
+
+    private static String isBehind(long replica) {
+        return name(replica) + " does not respond, or has not caught up: retry when it has";
     }
 
     private boolean propose(long origin, long id, List<Change> changes, byte[] addresses) {
@@ -264,6 +331,11 @@ final class ReconfigurationHandler {
     /** Promotes a learner that has caught up and is needed. Called with every tick. */
     void tick() {
         levels.tick();
+        Waiting change = waiting;
+        if (change != null) {
+            settle(change);
+            return;
+        }
         Configuration now = configuration();
         if (!context.proposes() || context.isRetired() || pendingIndex != 0 || now.isJoint()) {
             return;
@@ -281,7 +353,7 @@ final class ReconfigurationHandler {
             settledMoves = -1;
             List<Change> changes = promotion(learner);
             if (streams(learner) && unsafe(changes) == null) {
-                propose(Proposals.NO_CLIENT, 0, changes, NOTHING);
+                await(Proposals.NO_CLIENT, 0, changes);
                 return;
             }
         }
@@ -344,10 +416,20 @@ final class ReconfigurationHandler {
     void lostLeadership() {
         levels.lostLeadership();
         autopilot = AutopilotReport.NONE;
+        Waiting change = waiting;
+        waiting = null;
+        if (change != null && change.origin() != Proposals.NO_CLIENT) {
+            context.redirectToLeader(change.origin(), change.id());
+        }
         end(Refusal.LEADERSHIP_LOST);
     }
 
     void stop() {
+        Waiting change = waiting;
+        waiting = null;
+        if (change != null) {
+            context.refuse(change.origin(), change.id(), context.stoppedDuringRequest());
+        }
         end(context.stoppedDuringRequest());
     }
 

@@ -31,7 +31,7 @@ class GroupMembershipTest {
         ReplicaStatus seen = leader.replica.status().replicas().get(39);
         assertThat(seen.state()).isEqualTo("batched");
         assertThat(seen.matchIndex()).isLessThan(leader.replica.raft().commitIndex() - 256);
-        assertThat(cluster.ask(leader, new Request.PromoteReplica(cluster.nextId(), 40)))
+        assertThat(change(cluster, leader, new Request.PromoteReplica(cluster.nextId(), 40)))
                 .isInstanceOf(Response.Done.class);
         assertThat(cluster.node(40).machine.sum()).isEqualTo(300);
     }
@@ -64,7 +64,7 @@ class GroupMembershipTest {
         assertThat(leader.replica.raft().configuration())
                 .isEqualTo(Configuration.of(ReplicaSet.of(1, 2, 3), ReplicaSet.of(4)));
 
-        assertThat(cluster.ask(leader, new Request.PromoteReplica(cluster.nextId(), 4)))
+        assertThat(change(cluster, leader, new Request.PromoteReplica(cluster.nextId(), 4)))
                 .isInstanceOf(Response.Done.class);
         assertThat(leader.replica.raft().configuration()).isEqualTo(Configuration.of(1, 2, 3, 4));
     }
@@ -100,6 +100,34 @@ class GroupMembershipTest {
             assertThat(failed.message()).contains("no majority of the voters");
         });
         assertThat(remove(cluster, leader, dead.id)).isInstanceOf(Response.Done.class);
+    }
+
+    @Test
+    void soIsOneThatCountsOnAVoterThatHasJustDied() {
+        Cluster cluster = new Cluster(3);
+        Node leader = cluster.leader();
+        cluster.ticks(5);
+        cluster.cutOff.add(cluster.follower().id);
+
+        assertThat(remove(cluster, leader, cluster.follower().id)).isInstanceOf(Response.Failed.class);
+        assertThat(leader.replica.raft().configuration()).isEqualTo(Configuration.of(1, 2, 3));
+    }
+
+    @Test
+    void aLearnerThatHasJustDiedDoesNotTakeAFreeSeat() {
+        Cluster cluster = new Cluster(2, 2, GroupSettings.Limits.DEFAULT);
+        Node leader = cluster.leader();
+        long other = cluster.follower().id;
+        cluster.newcomer(3);
+        add(cluster, leader, Node.address(3));
+        cluster.ticks(40);
+        cluster.cutOff.add(3L);
+
+        assertThat(remove(cluster, leader, other)).isInstanceOf(Response.Done.class);
+        cluster.ticks(60);
+
+        assertThat(leader.replica.raft().configuration().voters()).isEqualTo(ReplicaSet.of(leader.id));
+        assertThat(cluster.add(leader, 1)).isInstanceOf(Response.Done.class);
     }
 
     @Test
@@ -266,8 +294,16 @@ class GroupMembershipTest {
         });
     }
 
+    /** A change of the voters waits for their next replies. */
+    private static Response change(Cluster cluster, Node leader, Request request) {
+        leader.ask(request);
+        cluster.settle();
+        cluster.ticksUntil(() -> leader.answer(request.id()) != null);
+        return leader.answer(request.id());
+    }
+
     private static Response reseat(Cluster cluster, Node leader, long promote, long demote, long remove) {
-        return cluster.ask(leader, new Request.Reseat(cluster.nextId(), promote, demote, remove));
+        return change(cluster, leader, new Request.Reseat(cluster.nextId(), promote, demote, remove));
     }
 
     private static Response add(Cluster cluster, Node leader, ReplicaAddress address) {
@@ -275,6 +311,6 @@ class GroupMembershipTest {
     }
 
     private static Response remove(Cluster cluster, Node leader, long replica) {
-        return cluster.ask(leader, new Request.RemoveReplica(cluster.nextId(), replica));
+        return change(cluster, leader, new Request.RemoveReplica(cluster.nextId(), replica));
     }
 }

@@ -61,12 +61,20 @@ class GroupTakeOverTest {
         cluster.ask(first, new Request.AddReplica(cluster.nextId(), second.self()));
         cluster.ticks(10);
         first.ask(new Request.PromoteReplica(cluster.nextId(), second.id));
+        // The change is proposed at the tick after the learner's next reply.
+        cluster.add(first, 0);
+        cluster.now += Cluster.TICK_NANOS;
+        first.replica.tick(cluster.now);
+        first.diskStalls = true;
+        first.work();
         Request write = cluster.command(0, 0, 5);
         first.ask(write);
         first.work();
         long change = first.replica.raft().lastIndex() - 1;
+        first.outbox.removeIf(Heartbeat.class::isInstance);
         second.replica.receive(first.outbox.remove(), cluster.now);
         first.outbox.clear();
+        first.diskStalls = false;
         first.work();
         assertThat(first.answer(write.id())).isInstanceOf(Response.Done.class);
 

@@ -109,7 +109,7 @@ class SeatsTest {
             assertThatThrownBy(
                             () -> cluster.await(how.equals("remove") ? admin.remove(goes) : admin.reseat(0, goes, 0)))
                     .isInstanceOf(CoordinationException.class)
-                    .hasMessageContaining(followers.get(1).name());
+                    .hasMessageContaining("no majority of the voters after the change");
             assertThat(voters(cluster)).contains(followers.get(0).name());
             cluster.await(cluster.leader().coordination().kv().put("/after", "written"));
         }
@@ -146,7 +146,7 @@ class SeatsTest {
             assertThatThrownBy(() -> cluster.await(
                             cluster.leader().coordination().admin().promote(replica)))
                     .isInstanceOf(CoordinationException.class)
-                    .hasMessageContaining(learner.name());
+                    .hasMessageContaining("does not respond");
             assertThat(voters(cluster)).hasSize(3).doesNotContain(learner.name());
         }
     }

@@ -12,15 +12,13 @@ import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
-import io.murmuration.consensus.exchange.Request.PromoteReplica;
-import io.murmuration.consensus.exchange.Request.RemoveReplica;
 import io.murmuration.consensus.internal.client.GroupClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongFunction;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -140,20 +138,24 @@ public final class Decommission {
                         Reason.UNAVAILABLE, "group '" + name + "' has no leader at the moment"));
             case WAIT ->
                 next(CoordinationException.refused(Reason.UNAVAILABLE, "it is not known yet which replicas stay"));
-            case PROMOTE -> ifSafe(step, status, () -> ask(id -> new PromoteReplica(id, step.replica())));
+            case PROMOTE -> ifSafe(step, status, () -> group.promote(step.replica()));
             case TRANSFER -> ifSafe(step, status, () -> group.transfer(step.replica()));
-            case REMOVE -> ifSafe(step, status, () -> ask(id -> new RemoveReplica(id, step.replica())));
+            case REMOVE -> ifSafe(step, status, () -> group.remove(step.replica()));
         }
-    }
-
-    private CompletionStage<?> ask(LongFunction<io.murmuration.consensus.exchange.Request> change) {
-        return groupClient.within(ANSWER).ask((core, deadline, now) -> core.ask(change, deadline, now));
     }
 
     private void ifSafe(Step step, GroupStatus status, Supplier<CompletionStage<?>> change) {
         List<ReplicaStatus> voters = DecommissionPlan.votersAfter(status, leaver.get(), step);
-        VoterCheck.answering(group, status, voters)
-                .thenCompose(answered -> DecommissionPlan.isSafe(voters, answered)
+        Set<Long> answered = ConcurrentHashMap.newKeySet();
+        answered.add(status.replica());
+        CompletableFuture<?>[] asked = voters.stream()
+                .filter(each -> each.active() && each.address().replica() != status.replica())
+                .map(each -> group.status(each.address().endpoint())
+                        .handle((own, failure) -> own != null && answered.add(own.replica()))
+                        .toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        CompletionStage<Void> all = CompletableFuture.allOf(asked);
+        all.thenCompose(none -> DecommissionPlan.isSafe(voters, answered)
                         ? change.get().thenApply(done -> true)
                         : CompletableFuture.<Boolean>failedStage(withoutMajority(voters, answered)))
                 .whenComplete((done, failure) -> next(failure));
