@@ -114,7 +114,22 @@ public final class GroupAdmin {
                     "node '" + node.node() + "' runs a release that cannot be decommissioned by request: upgrade it, "
                             + "or stop it, then remove its replica"));
         }
-        return ask(node.endpoint(), Request.Decommission::new);
+        // The request names no node, and another one may have taken the address.
+        return status(node.endpoint())
+                .thenCompose(there -> isOther(there, node)
+                        ? CompletableFuture.<Void>failedStage(CoordinationException.refused(
+                                Reason.CHANGE_REFUSED,
+                                "another node than '" + node.node() + "' runs at " + node.endpoint()
+                                        + ": remove the replica of a node that is gone"))
+                        : ask(node.endpoint(), Request.Decommission::new));
+    }
+
+    private static boolean isOther(GroupStatus there, ReplicaAddress node) {
+        return there.replica() != node.replica()
+                && there.replicas().stream()
+                        .map(GroupStatus.ReplicaStatus::address)
+                        .noneMatch(each ->
+                                each.replica() == there.replica() && each.node().equals(node.node()));
     }
 
     /** Sets the note about a member id, or deletes it if the text is empty. Takes no revision. */

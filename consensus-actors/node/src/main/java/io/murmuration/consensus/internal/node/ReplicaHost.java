@@ -106,6 +106,9 @@ final class ReplicaHost {
     /** Only the actor of the store's replica may read it. */
     private final AtomicReference<Store> state = new AtomicReference<>();
 
+    /** Endpoints by the names of nodes. */
+    private Map<String, String> locatedNodes = Map.of();
+
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
     private volatile Map<Long, String> located = Map.of();
 
@@ -848,13 +851,18 @@ final class ReplicaHost {
     /**
      * Updates where membership sees the replicas of this cluster.
      *
+     * @param nodes the same endpoints by the names of their nodes
      * @param others endpoints of other live members that advertise this node's replica
      * @param seen how this node sees the members
      */
-    void located(Map<Long, String> endpoints, List<String> others, SeenMembers seen) {
-        if (!endpoints.equals(located) || !others.equals(rivals) || !seen.equals(members)) {
+    void located(Map<Long, String> endpoints, Map<String, String> nodes, List<String> others, SeenMembers seen) {
+        if (!endpoints.equals(located)
+                || !nodes.equals(locatedNodes)
+                || !others.equals(rivals)
+                || !seen.equals(members)) {
             members = seen;
             located = endpoints;
+            locatedNodes = nodes;
             rivals = others;
             replicas.values().forEach(this::tellLocated);
         }
@@ -892,7 +900,8 @@ final class ReplicaHost {
     }
 
     private void tellLocated(HostedReplica each) {
-        each.actor.tell(new RaftActor.Located(located, each.replica == replicaId ? rivals : List.of(), members));
+        Map<String, String> nodes = each.name.equals(Coordination.STORE) ? Map.of() : locatedNodes;
+        each.actor.tell(new RaftActor.Located(located, nodes, each.replica == replicaId ? rivals : List.of(), members));
     }
 
     /** Returns the endpoints of the store's replicas, from its configuration. */

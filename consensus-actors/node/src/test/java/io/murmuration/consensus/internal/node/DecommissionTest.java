@@ -186,6 +186,11 @@ class DecommissionTest {
         GroupAdmin admin = nodes.get(2).coordination.admin().within(PATIENCE);
         List<ReplicaAddress> addresses = await().until(() -> addresses(admin), all -> all.size() == 3);
 
+        ReplicaAddress former = new ReplicaAddress(7, "gone", addresses.get(1).endpoint());
+        assertThat(admin.decommission(former).toCompletableFuture())
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withMessageContaining("another node than 'gone' runs at");
         get(admin.decommission(addresses.get(0)));
         get(admin.decommission(addresses.get(0)));
         get(admin.decommission(addresses.get(1)));

@@ -1,0 +1,83 @@
+package io.murmuration.consensus;
+
+import static io.murmuration.consensus.TestNode.await;
+import static io.murmuration.consensus.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigUtil;
+import io.murmuration.consensus.exchange.GroupStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes get another port at each start. */
+@Tag("real-time")
+@Tag("slow")
+@Timeout(180)
+class MovedReplicasTest {
+
+    private static final List<String> NAMES = List.of("a", "b", "c");
+
+    private final Map<String, TestNode> nodes = new LinkedHashMap<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void stop() {
+        nodes.values().forEach(TestNode::close);
+        nodes.clear();
+    }
+
+    private ReplicatedGroup<String, Long> start(List<String> names) {
+        for (String name : names) {
+            String settings =
+                    "murmuration.consensus { expect = 3, initial-members = [a, b, c], storage = disk," + " data-dir = "
+                            + ConfigUtil.quoteString(folder.resolve(name).toString()) + " }";
+            nodes.put(name, TestNode.joined(name, settings, List.copyOf(nodes.values())));
+        }
+        nodes.values().stream().map(node -> node.coordination.start()).toList().forEach(TestNode::get);
+        names.forEach(name -> nodes.get(name).coordination.run(CountingMachine.REPLICATED));
+        return nodes.get("a").coordination.ask(CountingMachine.REPLICATED);
+    }
+
+    private static boolean allVote(GroupStatus status) {
+        return status.replicas().size() == NAMES.size()
+                && status.replicas().stream()
+                        .allMatch(each -> each.active() && !each.role().equals("learner"));
+    }
+
+    private static long replicaOf(String name, GroupStatus status) {
+        return status.replicas().stream()
+                .filter(each -> each.address().node().equals(name))
+                .mapToLong(each -> each.address().replica())
+                .sum();
+    }
+
+    /** A replica that replaces a lost log has another id than its node's replica of the store. */
+    @Test
+    void replicasWithIdsOfTheirOwnFindEachOtherAfterAllHaveRestarted() throws IOException {
+        ReplicatedGroup<String, Long> group = start(NAMES);
+        get(group.within(Duration.ofSeconds(50)).apply("7"));
+        for (String name : List.of("b", "c")) {
+            long before = replicaOf(name, await(group.admin()::status, MovedReplicasTest::allVote));
+            nodes.remove(name).close();
+            Files.move(folder.resolve(name + "/groups/counter"), folder.resolve("lost-" + name));
+            start(List.of(name));
+            await(group.admin()::status, status -> allVote(status) && replicaOf(name, status) != before);
+        }
+
+        stop();
+
+        assertThat(get(start(NAMES).within(Duration.ofSeconds(50)).apply("1"))).isEqualTo(8);
+    }
+}
