@@ -121,7 +121,11 @@ final class LockCommand extends NodeCommandOptions {
                 throw new CommandFailure(ExitCode.FAILED, what + " was not acquired in time: " + why);
             }
             if (hold != null) {
-                lease.limit(hold);
+                lease.limit(
+                        LockOverHttp.LOCK
+                                .grantedNanos(client, first, granted, limit)
+                                .orElseThrow(() -> ProgramLease.lostBefore(what)),
+                        hold);
             }
             if (!delay.isZero()) {
                 // If only the lease ended, the delay would apply as if this command had died.

@@ -3,6 +3,8 @@ package io.murmuration.agent.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +99,38 @@ record LockOverHttp(String path, String entries, String token) {
         }
     }
 
+    /**
+     * Returns a moment, by this process's clock, that is not later than the grant. The news of a
+     * grant may come late, as after a pause, but its hold limit counts from the grant.
+     *
+     * @param limit the permits of a semaphore; null for a lock
+     * @return nothing if the lock has been taken back already
+     */
+    OptionalLong grantedNanos(NodeClient client, String name, Granted granted, @Nullable Integer limit) {
+        // Its answer has the log time. It asks for all of the lock, so the holder keeps it out.
+        String probe = new RequestPath(path)
+                .with("name", name)
+                .with("lease", granted.lease().id())
+                .with("owner", "log time")
+                .with("mode", limit == null ? "exclusive" : "permits")
+                .with("permits", limit == null ? null : limit.toString())
+                .with("limit", limit == null ? null : limit.toString())
+                .with("hold_ms", 1)
+                .toString();
+        long asked = System.nanoTime();
+        JsonNode now = client.ask("POST", probe).path("log_time_ms");
+        JsonNode entry = find(client, name, token, granted.token());
+        if (entry == null) {
+            return OptionalLong.empty();
+        }
+        // A node of an earlier release tells only what the wall clocks say.
+        JsonNode since = entry.path("since_log_time_ms");
+        long held = now.isNumber() && since.isNumber()
+                ? now.asLong() - since.asLong()
+                : entry.path("for_ms").asLong();
+        return OptionalLong.of(asked - TimeUnit.MILLISECONDS.toNanos(held + 1));
+    }
+
     /** Returns why nobody is granted this, if the cluster waits for former holders. */
     Optional<String> quiet(NodeClient client) {
         try {
@@ -153,7 +187,7 @@ record LockOverHttp(String path, String entries, String token) {
             JsonNode entry;
             try {
                 revision = awaitChange(client, answer.path("key").asText(), revision);
-                entry = find(client, name, ticket);
+                entry = find(client, name, "ticket", ticket);
             } catch (CommandFailure failure) {
                 if (failure.exitCode() != ExitCode.UNDETERMINED) {
                     throw failure;
@@ -184,10 +218,10 @@ record LockOverHttp(String path, String entries, String token) {
         return next[0];
     }
 
-    private @Nullable JsonNode find(NodeClient client, String name, long ticket) {
+    private @Nullable JsonNode find(NodeClient client, String name, String field, long value) {
         String queue = new RequestPath(path).with("name", name).toString();
         for (JsonNode entry : client.ask("GET", queue).path(entries)) {
-            if (entry.path("ticket").asLong() == ticket) {
+            if (entry.path(field).asLong() == value) {
                 return entry;
             }
         }

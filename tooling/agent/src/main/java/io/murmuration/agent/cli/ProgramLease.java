@@ -46,6 +46,10 @@ final class ProgramLease implements AutoCloseable {
         long untilKill(Watchdog program) {
             return beganNanos + nanos - program.marginNanos(nanos) - System.nanoTime();
         }
+
+        boolean isEnding(Watchdog program) {
+            return untilKill(program) <= nanos / 10;
+        }
     }
 
     private final NodeClient client;
@@ -148,11 +152,15 @@ final class ProgramLease implements AutoCloseable {
     private void tellWatchdog() {
         Watchdog program = running;
         if (program != null) {
-            synchronized (telling) {
-                toldMarginNanos = margins(program);
-                program.killAfter(Duration.ofNanos(
-                        terms().mapToLong(term -> term.untilKill(program)).min().orElseThrow()));
-            }
+            tell(program);
+        }
+    }
+
+    private void tell(Watchdog program) {
+        synchronized (telling) {
+            toldMarginNanos = margins(program);
+            long left = terms().mapToLong(term -> term.untilKill(program)).min().orElseThrow();
+            program.killAfter(Duration.ofNanos(left));
         }
     }
 
@@ -204,12 +212,9 @@ final class ProgramLease implements AutoCloseable {
         if (margins(program) != toldMarginNanos) {
             tellWatchdog();
         }
-        terms().forEach(term -> {
-            long left = term.untilKill(program);
-            if (left <= term.nanos() / 10) {
-                lose(left <= 0);
-            }
-        });
+        if (terms().anyMatch(term -> term.isEnding(program))) {
+            lose(terms().anyMatch(term -> term.untilKill(program) <= 0));
+        }
     }
 
     /** Stops the program and its child processes. */
@@ -226,14 +231,17 @@ final class ProgramLease implements AutoCloseable {
     }
 
     /**
-     * Stops the program before its lock is taken back, {@code hold} from now: with SIGTERM after
-     * four fifths of that time, with SIGKILL after nine tenths.
+     * Stops the program before its lock is taken back, {@code hold} after the grant: with SIGTERM
+     * after four fifths of that time, with SIGKILL after nine tenths.
      */
-    void limit(Duration hold) {
-        limit = new Term(System.nanoTime(), hold.toNanos());
-        every(Math.max(1, hold.toMillis() / 20), this::checkExpiry);
-        every(hold.toMillis() * 8 / 10, () -> lose(false));
-        every(hold.toMillis() * 9 / 10, () -> lose(true));
+    void limit(long grantedNanos, Duration hold) {
+        limit = new Term(grantedNanos, hold.toNanos());
+        every(Math.max(1, hold.toMillis() / 100), this::checkExpiry);
+    }
+
+    static CommandFailure lostBefore(String what) {
+        return new CommandFailure(
+                ExitCode.FAILED, what + " was granted, but its time ran out before the program could start");
     }
 
     private void lose(boolean kill) {
@@ -285,6 +293,11 @@ final class ProgramLease implements AutoCloseable {
         restoreLocale(builder.environment());
         client.tell(builder.environment());
         try (Watchdog watchdog = Watchdog.start()) {
+            // The guard knows its time first, since this process may be paused at any moment.
+            tell(watchdog);
+            if (lost || terms().anyMatch(term -> term.isEnding(watchdog))) {
+                throw lostBefore(what);
+            }
             Process process = watchdog.run(builder);
             running = watchdog;
             tellWatchdog();
@@ -350,6 +363,7 @@ final class ProgramLease implements AutoCloseable {
             closed = true;
             Watchdog program = running;
             if (program != null) {
+                signalled.set(true);
                 program.end(STOP);
             }
             scheduler.shutdownNow();

@@ -1,6 +1,7 @@
 package io.murmuration.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -12,7 +13,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Waits for a lock at a fake node, whose first lease expires meanwhile. */
 @Tag("real-time")
@@ -49,12 +54,17 @@ class LockOverHttpTest {
         });
         node.createContext("/locks", exchange -> {
             if (exchange.getRequestMethod().equals("POST")) {
-                answer(exchange, 200, "{\"ticket\": " + leases.get() + ", \"token\": 0, \"key\": \"k\"}");
+                answer(
+                        exchange,
+                        200,
+                        "{\"ticket\": " + leases.get() + ", \"token\": 0, \"key\": \"k\", \"log_time_ms\": 90000}");
             } else {
                 answer(
                         exchange,
                         200,
-                        leases.get() == 1 ? "{\"locks\": []}" : "{\"locks\": [{\"ticket\": 2, \"token\": 7}]}");
+                        leases.get() == 1
+                                ? "{\"locks\": []}"
+                                : "{\"locks\": [{\"ticket\": 2, \"token\": 7, \"since_log_time_ms\": 30000}]}");
             }
         });
         node.start();
@@ -104,5 +114,28 @@ class LockOverHttpTest {
         assertThat(granted.token()).isEqualTo(7);
         assertThat(granted.lease().id()).isEqualTo("2");
         granted.lease().close();
+    }
+
+    /** By the log time, the grant was a minute ago. */
+    @Test
+    void noProgramStartsIfTheNewsOfItsGrantComesAfterMostOfItsHold(@TempDir Path folder) {
+        NodeClient client = new NodeClient(
+                URI.create("http://127.0.0.1:" + node.getAddress().getPort()));
+        leases.set(1);
+        Granted granted =
+                LockOverHttp.LOCK.obtain(client, "night", new Waiting(Duration.ofHours(1), null), request -> request);
+        Path ran = folder.resolve("ran");
+
+        try (ProgramLease lease = granted.lease()) {
+            lease.limit(
+                    LockOverHttp.LOCK
+                            .grantedNanos(client, "night", granted, null)
+                            .orElseThrow(),
+                    Duration.ofSeconds(70));
+
+            assertThatThrownBy(() -> lease.run(List.of("touch", ran.toString()), "lock 'night'", Map.of()))
+                    .hasMessageContaining("before the program could start");
+        }
+        assertThat(ran).doesNotExist();
     }
 }

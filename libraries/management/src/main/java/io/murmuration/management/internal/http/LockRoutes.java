@@ -24,6 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -50,7 +51,8 @@ final class LockRoutes {
     static ObjectNode granted(Acquire request, Grant grant, String token) {
         ObjectNode json = object().put("revision", grant.revision())
                 .put("ticket", grant.ticket())
-                .put(token, grant.token());
+                .put(token, grant.token())
+                .put("log_time_ms", TimeUnit.NANOSECONDS.toMillis(grant.logNanos()));
         if (grant.ticket() != 0) {
             LockKey key = new LockKey(request.space(), request.names().get(0), request.priority(), grant.ticket());
             json.put("key", key.bytes().utf8());
@@ -252,6 +254,7 @@ final class LockRoutes {
                 .put("ticket", entry.ticket())
                 .put("token", entry.token())
                 .put("count", entry.count())
+                .put("since_log_time_ms", TimeUnit.NANOSECONDS.toMillis(entry.sinceLogNanos()))
                 .put("since_ms", entry.sinceWallMillis())
                 .put("for_ms", Math.max(0, System.currentTimeMillis() - entry.sinceWallMillis()));
         if (entry.limit() > 0) {

@@ -214,7 +214,8 @@ final class Routes {
         // [delay_ms]: Requests one lock, or several at once. A `token` above 0 means that you hold
         // it. With `wait`, the request queues for a taken lock and gets a `ticket`. `mode` is
         // `exclusive`, `shared`, or `permits` for so many `permits` of `limit`. The lock is taken
-        // back after `hold_ms`, and stays blocked for `delay_ms` after its lease has expired.
+        // back after `hold_ms`, and stays blocked for `delay_ms` after its lease has expired. The
+        // hold counts from `since_log_time_ms` in the list, by the clock of `log_time_ms` here.
         store("POST", "/locks", SMALL, BY_STORE, LockRoutes::acquire);
         // name, lease, owner, [token]: Undoes one acquisition of a lock. The lease stays.
         store("DELETE", "/locks", SMALL, BY_STORE, LockRoutes::release);
