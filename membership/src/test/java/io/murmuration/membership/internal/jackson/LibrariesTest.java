@@ -142,6 +142,7 @@ class LibrariesTest {
         static Step latest;
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // its equals is what is tested
     record Digest(byte[] bytes) {
         static final Digest NONE = new Digest(new byte[0]);
     }
