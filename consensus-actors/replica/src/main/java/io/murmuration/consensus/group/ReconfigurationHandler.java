@@ -46,7 +46,7 @@ final class ReconfigurationHandler {
 
     private static final String IN_PROGRESS = "another configuration change is in progress: retry when it is complete";
 
-    /** @param replies of each voter after the change, when it began to wait */
+    /** @param replies of each voter before and after the change, when it began to wait */
     private record Waiting(long origin, long id, List<Change> changes, Map<Long, Long> replies) {}
 
     private final ReplicaContext context;
@@ -210,9 +210,10 @@ final class ReconfigurationHandler {
             return;
         }
         Map<Long, Long> replies = new HashMap<>();
-        ReplicaSet after = votersAfter(changes);
-        for (int i = 0; i < after.size(); i++) {
-            replies.put(after.at(i), replies(after.at(i)));
+        for (ReplicaSet voters : List.of(configuration().voters(), votersAfter(changes))) {
+            for (int i = 0; i < voters.size(); i++) {
+                replies.put(voters.at(i), replies(voters.at(i)));
+            }
         }
         Waiting next = new Waiting(origin, id, changes, replies);
         waiting = next;
@@ -238,12 +239,20 @@ final class ReconfigurationHandler {
         if (unsafe != null) {
             waiting = null;
             refuse(change.origin(), change.id(), unsafe);
-        } else if (pendingIndex == 0 && replied.size() > change.replies().size() / 2 && replied.containsAll(promoted)) {
+        } else if (pendingIndex == 0
+                && isMajority(replied, configuration().voters())
+                && isMajority(replied, votersAfter(change.changes()))
+                && replied.containsAll(promoted)) {
             waiting = null;
             if (!propose(change.origin(), change.id(), change.changes(), NOTHING)) {
                 refuse(change.origin(), change.id(), IN_PROGRESS);
             }
         }
+    }
+
+    /** The voters before a change count too: one that they cannot commit forbids a take-over. */
+    private static boolean isMajority(List<Long> replied, ReplicaSet voters) {
+        return replied.stream().filter(voters::contains).count() > voters.size() / 2;
     }
 
     private long replies(long replica) {

@@ -114,6 +114,22 @@ class GroupMembershipTest {
     }
 
     @Test
+    void noChangeIsProposedThatAVoterWhichHasJustDiedWouldHaveToCommit() {
+        Cluster cluster = new Cluster(2, 2, GroupSettings.Limits.DEFAULT);
+        Node leader = cluster.leader();
+        long other = cluster.follower().id;
+        cluster.newcomer(3);
+        add(cluster, leader, Node.address(3));
+        cluster.ticks(40);
+        cluster.cutOff.add(other);
+
+        leader.ask(new Request.PromoteReplica(cluster.nextId(), 3));
+        cluster.ticks(60);
+
+        assertThat(leader.replica.raft().configurationsAhead()).noneMatch(each -> each.isVoter(3));
+    }
+
+    @Test
     void aLearnerThatHasJustDiedDoesNotTakeAFreeSeat() {
         Cluster cluster = new Cluster(2, 2, GroupSettings.Limits.DEFAULT);
         Node leader = cluster.leader();
