@@ -29,13 +29,21 @@ class MovedReplicasTest {
 
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
 
+    /** The default name of a node is its address, so it may change with that. */
+    private String suffix = "";
+
     @TempDir
     private Path folder;
 
     @AfterEach
     void stop() {
-        nodes.values().forEach(TestNode::close);
-        nodes.clear();
+        List.copyOf(nodes.keySet()).forEach(this::stop);
+    }
+
+    private void stop(String name) {
+        try (TestNode node = nodes.remove(name)) {
+            node.leave();
+        }
     }
 
     private ReplicatedGroup<String, Long> start(List<String> names) {
@@ -43,7 +51,7 @@ class MovedReplicasTest {
             String settings =
                     "murmuration.consensus { expect = 3, initial-members = [a, b, c], storage = disk," + " data-dir = "
                             + ConfigUtil.quoteString(folder.resolve(name).toString()) + " }";
-            nodes.put(name, TestNode.joined(name, settings, List.copyOf(nodes.values())));
+            nodes.put(name, TestNode.joined(name + suffix, settings, List.copyOf(nodes.values())));
         }
         nodes.values().stream().map(node -> node.coordination.start()).toList().forEach(TestNode::get);
         names.forEach(name -> nodes.get(name).coordination.run(CountingMachine.REPLICATED));
@@ -70,13 +78,14 @@ class MovedReplicasTest {
         get(group.within(Duration.ofSeconds(50)).apply("7"));
         for (String name : List.of("b", "c")) {
             long before = replicaOf(name, await(group.admin()::status, MovedReplicasTest::allVote));
-            nodes.remove(name).close();
+            stop(name);
             Files.move(folder.resolve(name + "/groups/counter"), folder.resolve("lost-" + name));
             start(List.of(name));
             await(group.admin()::status, status -> allVote(status) && replicaOf(name, status) != before);
         }
 
         stop();
+        suffix = "-moved";
 
         assertThat(get(start(NAMES).within(Duration.ofSeconds(50)).apply("1"))).isEqualTo(8);
     }

@@ -289,6 +289,7 @@ final class ApplicationGroups {
                 return;
             }
             if (!each.hearsLeader()) {
+                host.search(each, actor);
                 inStore(each.name)
                         .whenCompleteAsync(
                                 (found, failure) -> leaderless(each, term, Math.max(0, looks), found), actor);

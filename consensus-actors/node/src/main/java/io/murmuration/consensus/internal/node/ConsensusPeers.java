@@ -96,15 +96,6 @@ final class ConsensusPeers {
         return Collections.unmodifiableMap(endpoints);
     }
 
-    /** Returns the same by the names of the nodes. */
-    static Map<String, String> nodes(Fleet fleet, long clusterId) {
-        Map<String, String> endpoints = new TreeMap<>();
-        fleet.instances().stream()
-                .filter(each -> each.member().isLive() && each.holds(clusterId))
-                .forEach(each -> endpoints.put(each.name(), each.advertisement().endpoint()));
-        return Collections.unmodifiableMap(endpoints);
-    }
-
     /** Returns the processes whose data directories are locked by their successors. */
     static Set<Long> replaced(List<DiscoveredNode> discoveredNodes) {
         Set<Long> processes = new TreeSet<>();

@@ -27,6 +27,7 @@ final class HostedReplica {
     final ActorRef<RaftActor.Command> actor;
     final ActorRef<AutopilotActor.Command> autopilot;
     final JoinRetry admission = new JoinRetry();
+    final ReplicaSearch search = new ReplicaSearch();
 
     /** Null for the store. */
     final @Nullable Replicated<?, ?> replicated;

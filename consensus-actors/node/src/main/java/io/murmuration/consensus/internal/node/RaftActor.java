@@ -127,13 +127,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     /**
      * Endpoints by replica id, as membership sees them.
      *
-     * @param nodes endpoints by the name of the node. Members advertise only their replica of the
-     *     store, and that of an application's group may have another id
      * @param rivals endpoints of other live members that advertise this replica
      * @param members how this node sees the members, for the status
      */
-    record Located(Map<Long, String> endpoints, Map<String, String> nodes, List<String> rivals, SeenMembers members)
-            implements Command {}
+    record Located(Map<Long, String> endpoints, List<String> rivals, SeenMembers members) implements Command {}
 
     /** See {@link GroupReplica#crashed}. */
     record Crashed(long process) implements Command {}
@@ -251,7 +248,6 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     private final Runnable afterSending = this::writeHere;
     private Map<Long, String> located = Map.of();
-    private Map<String, String> locatedNodes = Map.of();
     private SeenMembers members = SeenMembers.UNKNOWN;
     /** The last sender and its connection: a new replica may have no other route to its leader. */
     private long lastSender;
@@ -544,12 +540,11 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
             return seen;
         }
         ReplicaAddress configured = replica.addressOf(peer);
-        return configured == null ? null : locatedNodes.getOrDefault(configured.node(), configured.endpoint());
+        return configured == null ? null : configured.endpoint();
     }
 
     private Behavior<Command> onLocated(Located changed) {
         located = changed.endpoints();
-        locatedNodes = changed.nodes();
         members = changed.members();
         identity.rivals(changed.rivals());
         return this;

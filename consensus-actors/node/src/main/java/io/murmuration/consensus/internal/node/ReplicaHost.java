@@ -71,6 +71,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -105,9 +106,6 @@ final class ReplicaHost {
 
     /** Only the actor of the store's replica may read it. */
     private final AtomicReference<Store> state = new AtomicReference<>();
-
-    /** Endpoints by the names of nodes. */
-    private Map<String, String> locatedNodes = Map.of();
 
     /** Endpoints by replica id. {@link Decommission} reads them on the client's threads. */
     private volatile Map<Long, String> located = Map.of();
@@ -851,18 +849,13 @@ final class ReplicaHost {
     /**
      * Updates where membership sees the replicas of this cluster.
      *
-     * @param nodes the same endpoints by the names of their nodes
      * @param others endpoints of other live members that advertise this node's replica
      * @param seen how this node sees the members
      */
-    void located(Map<Long, String> endpoints, Map<String, String> nodes, List<String> others, SeenMembers seen) {
-        if (!endpoints.equals(located)
-                || !nodes.equals(locatedNodes)
-                || !others.equals(rivals)
-                || !seen.equals(members)) {
+    void located(Map<Long, String> endpoints, List<String> others, SeenMembers seen) {
+        if (!endpoints.equals(located) || !others.equals(rivals) || !seen.equals(members)) {
             members = seen;
             located = endpoints;
-            locatedNodes = nodes;
             rivals = others;
             replicas.values().forEach(this::tellLocated);
         }
@@ -899,9 +892,24 @@ final class ReplicaHost {
         }
     }
 
+    /** Asks other nodes for the voters of a group that membership does not locate. */
+    void search(HostedReplica each, Executor actor) {
+        GroupAdmin group = new GroupAdmin(calls(each.name).within(Duration.ofSeconds(2)));
+        for (long node : each.search.toAsk(each.replica, each.configuration, located)) {
+            group.status(Objects.requireNonNull(located.get(node)))
+                    .thenAcceptAsync(
+                            status -> {
+                                if (each.search.found(node, status.replica())) {
+                                    tellLocated(each);
+                                }
+                            },
+                            actor);
+        }
+    }
+
     private void tellLocated(HostedReplica each) {
-        Map<String, String> nodes = each.name.equals(Coordination.STORE) ? Map.of() : locatedNodes;
-        each.actor.tell(new RaftActor.Located(located, nodes, each.replica == replicaId ? rivals : List.of(), members));
+        each.actor.tell(new RaftActor.Located(
+                each.search.endpoints(located), each.replica == replicaId ? rivals : List.of(), members));
     }
 
     /** Returns the endpoints of the store's replicas, from its configuration. */

@@ -166,7 +166,6 @@ final class VoterNode implements NodeProcess {
         if (hosts != null && cluster != 0) {
             hosts.located(
                     ConsensusPeers.replicas(node.fleet(), cluster),
-                    ConsensusPeers.nodes(node.fleet(), cluster),
                     ConsensusPeers.rivals(seen, discovered, cluster, hosts.replicaId()),
                     ConsensusPeers.members(seen));
             hosts.tellStore(new RaftActor.Replaced(ConsensusPeers.replaced(discovered)));
