@@ -162,6 +162,12 @@ final class ConsoleFeed {
                 .filter(port -> !port.serves())
                 .ifPresent(port -> all.add(new StuckWork.Trouble(
                         "Consul's port of this node does not serve.", "The reason: " + port.notServing())));
+        try {
+            all.addAll(StuckWork.ofGroups(
+                    node.consensusStats().toCompletableFuture().get().replicas()));
+        } catch (ExecutionException late) {
+            all.add(new StuckWork.Trouble("The Raft groups of this node are not checked.", "They have not answered."));
+        }
         all.addAll(troubles.of(store));
         return all;
     }

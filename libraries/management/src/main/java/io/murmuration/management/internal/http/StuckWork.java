@@ -2,6 +2,7 @@ package io.murmuration.management.internal.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.DurableTopic;
 import io.murmuration.consensus.EntityStats;
@@ -102,6 +103,18 @@ final class StuckWork {
                     .join();
         }
         return known;
+    }
+
+    /** Returns a trouble for each group of an application that has no leader. */
+    static List<Trouble> ofGroups(List<CoordinationStats.Replica> replicas) {
+        return replicas.stream()
+                .filter(each -> !each.hasLeader())
+                .map(each -> each.status().group())
+                .filter(group -> !group.equals(Coordination.STORE))
+                .map(group -> new Trouble(
+                        "The Raft group " + group + " has no leader.",
+                        "Run it on the nodes that have its log. If most of its voters are gone, restore a backup."))
+                .toList();
     }
 
     /** Returns which parts the last look has found in use, and which of them in trouble. */

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
@@ -218,5 +220,17 @@ class HeadlineTest {
         assertThat(Headline.of(alone, group("ynn", "")).text())
                 .isEqualTo("This node hears from no other node, and accepts no writes.");
         assertThat(Headline.of(alone, null).text()).isEqualTo("This node hears from no other node.");
+    }
+
+    private static CoordinationStats.Replica replicaOf(String group, long leader) {
+        GroupStatus status = new GroupStatus(group, 1, 1, "", leader, 1, 0, 0, 0, 0, 0, leader != 0, List.of(), 1);
+        return new CoordinationStats.Replica(status, 0, null, null);
+    }
+
+    @Test
+    void aGroupOfAnApplicationWithoutALeaderIsATrouble() {
+        assertThat(StuckWork.ofGroups(List.of(replicaOf("store", 0), replicaOf("led", 2), replicaOf("memo", 0))))
+                .extracting(StuckWork.Trouble::text)
+                .containsExactly("The Raft group memo has no leader.");
     }
 }
