@@ -120,16 +120,16 @@ final class LockCommand extends NodeCommandOptions {
                 String why = LockOverHttp.LOCK.quiet(client).orElse("`murmuration lock list` shows its holder");
                 throw new CommandFailure(ExitCode.FAILED, what + " was not acquired in time: " + why);
             }
+            if (!delay.isZero()) {
+                // If only the lease ended, the delay would apply as if this command had died.
+                lease.releaseBy(LockOverHttp.LOCK.under(lease, first));
+            }
             if (hold != null) {
                 lease.limit(
                         LockOverHttp.LOCK
                                 .grantedNanos(client, first, granted, limit)
                                 .orElseThrow(() -> ProgramLease.lostBefore(what)),
                         hold);
-            }
-            if (!delay.isZero()) {
-                // If only the lease ended, the delay would apply as if this command had died.
-                lease.releaseBy(LockOverHttp.LOCK.under(lease, first));
             }
             long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked);
             if (json()) {

@@ -53,8 +53,9 @@ record LockOverHttp(String path, String entries, String token) {
      *
      * @param lease that holds the lock; the caller has to close it
      * @param token 0 if the lock was not free, or not in time
+     * @param atOnceNanos when it was requested, if it was granted without a wait
      */
-    record Granted(ProgramLease lease, long token) {}
+    record Granted(ProgramLease lease, long token, OptionalLong atOnceNanos) {}
 
     /** Returns the path of a request under a lease. */
     RequestPath under(ProgramLease lease, String name) {
@@ -92,7 +93,7 @@ record LockOverHttp(String path, String entries, String token) {
             if (exists) {
                 return granted;
             } else if (waiting.isOver(asked)) {
-                return new Granted(lease, 0);
+                return new Granted(lease, 0, OptionalLong.empty());
             }
             lease.close();
             queued = true;
@@ -107,6 +108,9 @@ record LockOverHttp(String path, String entries, String token) {
      * @return nothing if the lock has been taken back already
      */
     OptionalLong grantedNanos(NodeClient client, String name, Granted granted, @Nullable Integer limit) {
+        if (granted.atOnceNanos().isPresent()) {
+            return granted.atOnceNanos();
+        }
         // Its answer has the log time. It asks for all of the lock, so the holder keeps it out.
         String probe = new RequestPath(path)
                 .with("name", name)
@@ -155,9 +159,11 @@ record LockOverHttp(String path, String entries, String token) {
                 RequestTimeout.await(waiting.forAnswer(asked), late, () -> ProgramLease.grant(client, waiting.ttl()));
         try {
             String request = parameters.apply(under(lease, name)).toString();
+            long sent = System.nanoTime();
             JsonNode answer = RequestTimeout.await(waiting.forAnswer(asked), late, () -> client.ask("POST", request));
             long ticket = answer.path("ticket").asLong();
             long granted = answer.path(token).asLong();
+            OptionalLong atOnce = granted == 0 ? OptionalLong.empty() : OptionalLong.of(sent);
             if (granted == 0 && ticket != 0) {
                 Duration timeout = waiting.timeout();
                 Duration most = null;
@@ -168,7 +174,7 @@ record LockOverHttp(String path, String entries, String token) {
                 }
                 granted = RequestTimeout.await(most, late, () -> awaitGrant(client, name, answer, lease));
             }
-            return new Granted(lease, granted);
+            return new Granted(lease, granted, atOnce);
         } catch (CommandFailure failure) {
             if (failure.exitCode() == ExitCode.UNDETERMINED) {
                 lease.abandon();

@@ -115,13 +115,20 @@ final class ProgramLease implements AutoCloseable {
     }
 
     private void begin(long ttlMillis) {
-        every(ttlMillis / 3, this::renew);
+        // The time counts from the request, and a claim may have been waited for.
+        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - confirmedNanos);
+        every(Math.max(0, ttlMillis / 3 - waited), ttlMillis / 3, this::renew);
         every(ttlMillis / 20, this::checkExpiry);
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
     private void every(long millis, Runnable work) {
-        ScheduledFuture<?> repeated = scheduler.scheduleWithFixedDelay(work, millis, millis, TimeUnit.MILLISECONDS);
+        every(millis, millis, work);
+    }
+
+    private void every(long firstMillis, long millis, Runnable work) {
+        ScheduledFuture<?> repeated =
+                scheduler.scheduleWithFixedDelay(work, firstMillis, millis, TimeUnit.MILLISECONDS);
         if (repeated.isCancelled()) {
             lost = true;
         }
