@@ -633,7 +633,7 @@ public final class Copies {
                     && !original.equals(copy)) {
                 return Change.of(
                         "a constant or singleton of " + original.getClass().getName() + " is read as an"
-                                + " object that is not equal to it; use an enum, or give it an equals that compares its values");
+                                + " object that is not equal to it; use an enum, or let its equals compare its values");
             }
             List<Property> properties = shape.properties();
             return properties == null ? contents(original, copy, shape) : fields(original, copy, properties);
@@ -782,7 +782,7 @@ public final class Copies {
                 return Change.of("the set that is read does not find its elements; leave references to a parent and"
                         + " other cycles out of their hashCode");
             }
-            Iterator<?> copies = !isSet || isInOrder(copy) ? copy.iterator() : partners(original, copy);
+            Iterator<?> copies = !isSet || isInOrder(original, copy) ? copy.iterator() : partners(original, copy);
             int index = 0;
             for (Object each : original) {
                 Change change = compare(each, copies.next());
@@ -799,7 +799,7 @@ public final class Copies {
                 return ofSize(original.size(), copy.size());
             }
             Iterator<? extends Map.Entry<?, ?>> inOrder = copy.entrySet().iterator();
-            Iterator<?> keys = isInOrder(copy) ? null : partners(original.keySet(), copy.keySet());
+            Iterator<?> keys = isInOrder(original, copy) ? null : partners(original.keySet(), copy.keySet());
             for (Map.Entry<?, ?> each : original.entrySet()) {
                 Map.Entry<?, ?> next = inOrder.next();
                 Object key = keys == null ? next.getKey() : keys.next();
@@ -869,11 +869,11 @@ public final class Copies {
     }
 
     /** Two comparators of one class, as from {@code comparing}, may sort in different ways. */
-    private static boolean isInOrder(Object copy) {
+    private static boolean isInOrder(Object original, Object copy) {
         return copy instanceof LinkedHashSet
                 || copy instanceof LinkedHashMap
-                || copy instanceof SortedSet
-                || copy instanceof SortedMap;
+                || original instanceof SortedSet
+                || original instanceof SortedMap;
     }
 
     private static Change ofSize(int original, int copy) {

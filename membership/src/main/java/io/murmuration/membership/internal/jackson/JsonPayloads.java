@@ -2,6 +2,7 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -148,14 +149,18 @@ public final class JsonPayloads<T> {
      */
     byte[] writeExactly(T value, Function<byte[], T> reader) {
         return refusing(() -> {
-            byte[] payload = writeUnchecked(value);
+            byte[] payload = MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
             requireUnchanged(value, reader.apply(payload));
             return payload;
         });
     }
 
-    byte[] writeUnchecked(T value) throws IOException {
-        return MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
+    static JsonGenerator generator(OutputStream to) throws IOException {
+        return MAPPER.createGenerator(to);
+    }
+
+    static void write(Object value, JsonGenerator to) throws IOException {
+        MAPPER.writeValue(to, value);
     }
 
     /** @throws IllegalArgumentException if the copy differs */

@@ -1,164 +1,153 @@
 package io.murmuration.membership.internal.jackson;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
+import io.murmuration.membership.internal.jackson.WrittenObjects.Place;
 import io.murmuration.security.text.ShownText;
-import java.util.ArrayDeque;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the fields that a release does not know from a stored state to the next one. An object
- * keeps them if it has the same path of names and the same class. Any other, such as an element of
- * a list, is recognized only if nothing in it has changed. In doubt, the next state is refused.
+ * The fields of a stored state that its classes do not have. Each belongs to the object that was
+ * read with it, wherever the application moves that. An object that replaces another of its class,
+ * in a field or under a key of a map, inherits them. In doubt, the next state is refused.
  */
 final class UnknownFields {
 
-    /** An object that has no counterpart at its path; those of one list have one place. */
-    private record Loose(String place, ObjectNode object, Map<String, JsonNode> unknown) {}
+    /** The names that a class or one of its supertypes gives up. Jackson reads only the nearest. */
+    private static final ClassValue<List<String>> REMOVED = new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            return supertypes(type)
+                    .flatMap(each -> Stream.ofNullable(each.getAnnotation(JsonIgnoreProperties.class)))
+                    .flatMap(each -> Stream.of(each.value()))
+                    .toList();
+        }
+    };
 
-    private final Set<String> names;
-    private final Set<String> kindFields;
+    /** A class, and its supertypes whose subclasses may have fields in common. */
+    private static final ClassValue<List<Class<?>>> KINDS = new ClassValue<>() {
+        @Override
+        protected List<Class<?>> computeValue(Class<?> type) {
+            return supertypes(type)
+                    .filter(each -> !Libraries.isOfJdk(each))
+                    .filter(each ->
+                            !each.isInterface() || each.isSealed() || each.isAnnotationPresent(JsonTypeInfo.class))
+                    .toList();
+        }
+    };
 
-    /** Both are by what this release knows of the objects. */
-    private final Map<JsonNode, List<Loose>> before = new LinkedHashMap<>();
+    private final IdentityHashMap<Object, List<Field>> byObject = new IdentityHashMap<>(2);
 
-    private final Map<JsonNode, List<Loose>> after = new LinkedHashMap<>();
+    /** Those of the builders that have not built their objects yet. */
+    final List<Field> ofBuilders = new ArrayList<>(0);
 
-    /** They come last, since an object is a key of those maps. */
-    private final List<Runnable> copies = new ArrayList<>();
+    private List<Place> stored = List.of();
 
-    UnknownFields(Set<String> names, Set<String> kindFields) {
-        this.names = names;
-        this.kindFields = kindFields;
+    void add(Object owner, Field field) {
+        if (!REMOVED.get(owner instanceof Class<?> type ? type : owner.getClass())
+                .contains(field.name())) {
+            byObject.computeIfAbsent(owner, first -> new ArrayList<>()).add(field);
+        }
+    }
+
+    boolean isEmpty() {
+        return byObject.isEmpty();
+    }
+
+    Set<String> names() {
+        Set<String> names = new TreeSet<>();
+        byObject.values().forEach(fields -> fields.forEach(field -> names.add(field.name())));
+        return names;
+    }
+
+    /** Notes where the objects are, before the application changes them. */
+    void locate(Object state) {
+        try {
+            stored = WrittenObjects.placesIn(state);
+        } catch (IOException unwritable) {
+            // Then none is found, and no next state is written.
+        }
     }
 
     /**
-     * Adds the fields to the next state.
+     * Returns the JSON of the next state with these fields.
      *
-     * @param known the stored state as this release would write it
      * @throws IllegalStateException if it cannot tell where one of them belongs
      */
-    void keep(JsonNode stored, JsonNode known, JsonNode next) {
-        pair("", stored, known, next);
-        Set<String> ofNewObjects = new HashSet<>();
-        after.forEach((object, now) -> {
-            if (now.size() > before.getOrDefault(object, List.of()).size()) {
-                object.fieldNames().forEachRemaining(ofNewObjects::add);
+    byte[] keepIn(Object next) throws IOException {
+        IdentityHashMap<Object, Place> before = new IdentityHashMap<>();
+        for (Place each : stored) {
+            if (each.value != null && before.put(each.value, each) != null && byObject.containsKey(each.value)) {
+                // A creator has returned one object for several.
+                throw notWhole(fieldsOf(each).get(0).name());
+            }
+        }
+        List<Place> places = WrittenObjects.placesIn(next);
+        Map<Place, Place> origins = new HashMap<>();
+        Set<Object> present = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Class<?>> created = new HashSet<>();
+        for (Place each : places) {
+            Place origin = before.containsKey(each.value) ? before.get(each.value) : replacedBy(each, origins);
+            present.add(each.value);
+            if (origin != null) {
+                origins.put(each, origin);
+            } else if (each.value != null) {
+                created.addAll(KINDS.get(each.value.getClass()));
+            }
+        }
+        byObject.forEach((owner, fields) -> {
+            // A constructor has copied it, or a new object may be its changed form.
+            if (!before.containsKey(owner) || (!present.contains(owner) && mayLose(owner, fields, created))) {
+                throw notWhole(fields.get(0).name());
             }
         });
-        before.forEach((object, former) -> match(former, after.getOrDefault(object, List.of()), ofNewObjects));
-        copies.forEach(Runnable::run);
+        return WrittenObjects.write(
+                next, places.stream().map(each -> fieldsOf(origins.get(each))).toList());
     }
 
-    private void pair(String path, JsonNode stored, JsonNode known, JsonNode next) {
-        if (known.isObject()
-                && next instanceof ObjectNode object
-                && kindOf(known).equals(kindOf(next))) {
-            copy(unknownOf(stored, known), object);
-            Set<String> fields = new LinkedHashSet<>();
-            known.fieldNames().forEachRemaining(fields::add);
-            next.fieldNames().forEachRemaining(fields::add);
-            fields.forEach(name -> pair(path + "/" + name, stored.path(name), known.path(name), next.path(name)));
-        } else {
-            collect(path, stored, known, before);
-            collect(path, next, next, after);
+    private List<Field> fieldsOf(@Nullable Place place) {
+        return place == null ? List.of() : byObject.getOrDefault(place.value, List.of());
+    }
+
+    /** Returns the object of the same class that was at this place. An element replaces none. */
+    private @Nullable Place replacedBy(Place place, Map<Place, Place> origins) {
+        Place owner = origins.get(place.owner);
+        Place former = owner == null ? null : owner.fields.get(place.name);
+        if (place.isRoot) {
+            former = stored.stream()
+                    .limit(1)
+                    .filter(each -> each.isRoot)
+                    .findAny()
+                    .orElse(null);
         }
+        return former != null && classOf(former.value) == classOf(place.value) ? former : null;
     }
 
-    private List<JsonNode> kindOf(JsonNode object) {
-        return kindFields.stream().map(object::path).toList();
+    private static Class<?> classOf(@Nullable Object value) {
+        return value == null ? Void.class : value instanceof Map ? Map.class : value.getClass();
     }
 
-    private Map<String, JsonNode> unknownOf(JsonNode stored, JsonNode known) {
-        Map<String, JsonNode> unknown = new LinkedHashMap<>();
-        for (Map.Entry<String, JsonNode> field : stored.properties()) {
-            if (!known.has(field.getKey()) && names.contains(field.getKey())) {
-                unknown.put(field.getKey(), field.getValue());
-            }
-        }
-        return unknown;
+    /** A record reads a missing field as null. Another class may have a default. */
+    private static boolean mayLose(Object owner, List<Field> fields, Set<Class<?>> created) {
+        return !(owner instanceof Record && fields.stream().allMatch(Field::isNull))
+                && !Collections.disjoint(KINDS.get(owner.getClass()), created);
     }
 
-    private void copy(Map<String, JsonNode> unknown, ObjectNode to) {
-        copies.add(() -> unknown.forEach(to::putIfAbsent));
-    }
-
-    private void collect(String place, JsonNode stored, JsonNode known, Map<JsonNode, List<Loose>> all) {
-        if (known instanceof ObjectNode object) {
-            all.computeIfAbsent(known, first -> new ArrayList<>())
-                    .add(new Loose(place, object, unknownOf(stored, known)));
-            known.properties()
-                    .forEach(field ->
-                            collect(place + "/" + field.getKey(), stored.path(field.getKey()), field.getValue(), all));
-        } else if (known.isArray()) {
-            // A set may be written in another order than it was read in.
-            Deque<JsonNode> left = new ArrayDeque<>();
-            stored.forEach(left::add);
-            known.forEach(element -> collect(place + "/", takeOrigin(left, element), element, all));
-            left.forEach(this::refuseIfUnknown);
-        }
-    }
-
-    private static JsonNode takeOrigin(Deque<JsonNode> stored, JsonNode known) {
-        for (Iterator<JsonNode> each = stored.iterator(); each.hasNext(); ) {
-            JsonNode element = each.next();
-            if (!known.isContainerNode() || agree(element, known)) {
-                each.remove();
-                return element;
-            }
-        }
-        return known;
-    }
-
-    private static boolean agree(JsonNode stored, JsonNode known) {
-        return stored.isContainerNode()
-                ? stored.properties().stream()
-                        .allMatch(field ->
-                                !known.has(field.getKey()) || agree(field.getValue(), known.get(field.getKey())))
-                : stored.equals(known);
-    }
-
-    private void refuseIfUnknown(JsonNode element) {
-        for (String name : names) {
-            if (element.findValue(name) != null) {
-                throw notWhole(name);
-            }
-        }
-    }
-
-    /** Matches the objects that look the same to this release. */
-    private void match(List<Loose> former, List<Loose> now, Set<String> ofNewObjects) {
-        String field = former.stream()
-                .flatMap(each -> each.unknown().keySet().stream())
-                .findFirst()
-                .orElse(null);
-        if (field == null) {
-            return;
-        }
-        boolean haveStayed = placesOf(former).equals(placesOf(now));
-        boolean areTwins = former.stream().map(Loose::unknown).distinct().count() > 1;
-        boolean mayHaveChanged = now.size() < former.size()
-                && former.get(0).object().properties().stream()
-                        .anyMatch(own -> ofNewObjects.contains(own.getKey()) && !kindFields.contains(own.getKey()));
-        boolean hasNewTwin = now.size() > former.size();
-        if (mayHaveChanged || hasNewTwin || (areTwins && !haveStayed && !now.isEmpty())) {
-            throw notWhole(field);
-        }
-        for (int i = 0; i < now.size(); i++) {
-            copy(former.get(i).unknown(), now.get(i).object());
-        }
-    }
-
-    private static List<String> placesOf(List<Loose> objects) {
-        return objects.stream().map(Loose::place).toList();
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        return ClassUtil.findRawSuperTypes(type, Object.class, true).stream();
     }
 
     static IllegalStateException notWhole(String field) {

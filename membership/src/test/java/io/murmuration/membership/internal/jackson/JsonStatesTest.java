@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -14,10 +16,11 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import io.murmuration.membership.UnreadablePayloadException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +48,8 @@ class JsonStatesTest {
     private static <T> String save(Class<T> type, String stored, UnaryOperator<T> change) {
         JsonStates<T> states = new JsonStates<>(type);
         byte[] json = stored.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
-        byte[] next = states.write(change.apply(states.read(json).state()), json);
+        JsonStates.Read<T> read = states.read(json);
+        byte[] next = states.write(change.apply(read.state()), read);
         return new String(next, StandardCharsets.UTF_8).replace('"', '\'');
     }
 
@@ -94,9 +98,129 @@ class JsonStatesTest {
         String twins = "{'open':[" + line.formatted(1, "ann") + "," + line.formatted(1, "bob") + "],'shipped':{}}";
 
         assertThat(save(Parcels.class, twins, was -> was)).isEqualTo(twins);
-        assertThatThrownBy(() ->
-                        save(Parcels.class, twins, was -> new Parcels(was.open().subList(1, 2), Map.of())))
-                .hasMessageContaining("'for'");
+        assertThat(save(Parcels.class, twins, was -> new Parcels(was.open().subList(1, 2), Map.of())))
+                .contains("bob")
+                .doesNotContain("ann");
+    }
+
+    record Price(int cents) {}
+
+    record Offer(String item, Price price) {}
+
+    record Offers(List<Offer> all) {}
+
+    private static final String OFFERS = "{'all':[{'item':'tea','price':{'cents':1,'in':'EUR'}},"
+            + "{'item':'mug','price':{'cents':1,'in':'USD'}}]}";
+
+    @Test
+    void equalPartsOfElementsKeepTheirOwnFields() {
+        assertThat(save(
+                        Offers.class,
+                        OFFERS,
+                        was -> new Offers(List.of(was.all().get(1), was.all().get(0)))))
+                .startsWith("{'all':[{'item':'mug','price':{'cents':1,'in':'USD'}}");
+        assertThatThrownBy(() -> save(
+                        Offers.class,
+                        OFFERS,
+                        was -> new Offers(List.of(was.all().get(1), new Offer("pot", new Price(1))))))
+                .hasMessageContaining("'in'");
+    }
+
+    @Test
+    void aNullInARecordHindersNoChange() {
+        assertThat(save(
+                        Offers.class,
+                        OFFERS.replaceAll("'[A-Z]+'", "null"),
+                        was -> new Offers(List.of(new Offer("pot", new Price(1))))))
+                .isEqualTo("{'all':[{'item':'pot','price':{'cents':1}}]}");
+    }
+
+    record Copied(List<Price> all) {
+
+        Copied {
+            all = all.stream().map(each -> new Price(each.cents())).toList();
+        }
+    }
+
+    @Test
+    void anObjectThatAConstructorReplacesIsNotSavedWithoutItsFields() {
+        assertThatThrownBy(() -> save(Copied.class, "{'all':[{'cents':1,'in':'EUR'}]}", was -> was))
+                .hasMessageContaining("'in'");
+    }
+
+    @JsonIgnoreProperties("removed")
+    static class Counted {
+        int count;
+    }
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    @JsonDeserialize(builder = Stock.Builder.class)
+    static final class Stock extends Counted {
+
+        @JsonPOJOBuilder
+        static final class Builder {
+            private final Stock stock = new Stock();
+
+            public Builder withCount(int count) {
+                stock.count = count;
+                return this;
+            }
+
+            public Stock build() {
+                return stock;
+            }
+        }
+    }
+
+    record Stocks(List<Stock> all) {}
+
+    @Test
+    void anElementThatIsChangedInPlaceKeepsThoseThatNoSuperclassNames() {
+        assertThat(save(Stocks.class, "{'all':[{'count':1,'removed':1,'newer':2}]}", was -> {
+                    was.all().get(0).count++;
+                    return was;
+                }))
+                .isEqualTo("{'all':[{'count':2,'newer':2}]}");
+    }
+
+    static final class Derived {
+        int count;
+
+        @JsonIgnore
+        int total;
+    }
+
+    record Secret(int count, @JsonIgnore int total) {}
+
+    @Test
+    void aFieldThatOnlyThisReleaseIgnoresStays() {
+        String stored = "{'count':1,'total':80}";
+
+        assertThat(save(Derived.class, stored, was -> was)).isEqualTo(stored);
+        assertThat(save(Secret.class, stored, was -> was)).isEqualTo(stored);
+        assertThat(save(Secret.class, "{'count':1}", was -> new Secret(2, 5))).isEqualTo("{'count':2}");
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Other.class)
+    interface Channel {}
+
+    record Other(int count) implements Channel {}
+
+    @JsonFormat(with = JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE)
+    enum Stage {
+        @JsonEnumDefaultValue
+        UNKNOWN
+    }
+
+    record Staged(Stage stage) {}
+
+    @Test
+    void noDefaultTakesThePlaceOfANewerSubclassOrConstant() {
+        assertThatThrownBy(() -> save(Channel.class, "{'@type':'mail'}", was -> was))
+                .isInstanceOf(UnreadablePayloadException.class);
+        assertThatThrownBy(() -> save(Staged.class, "{'stage':'PAID'}", was -> was))
+                .isInstanceOf(UnreadablePayloadException.class);
+        assertThat(save(Channel.class, "{'count':1}", was -> was)).contains("'count':1");
     }
 
     record Unordered(Set<Line> lines, int saves) {
@@ -130,12 +254,12 @@ class JsonStatesTest {
     record Bill(Payment payment) {}
 
     @Test
-    void anObjectOfAnotherClassGetsNoneOfThem() {
-        assertThat(save(
-                        Bill.class,
-                        "{'payment':{'kind':'charge','charged':5,'txn':7}}",
-                        was -> new Bill(new Refund(5))))
-                .isEqualTo("{'payment':{'kind':'refund','refunded':5}}");
+    void anotherSubclassThatMayHaveSuchAFieldTooIsNotSaved() {
+        String stored = "{'payment':{'kind':'charge','charged':5,'txn':7}}";
+
+        assertThatThrownBy(() -> save(Bill.class, stored, was -> new Bill(new Refund(5))))
+                .hasMessageContaining("'txn'");
+        assertThat(save(Bill.class, stored, was -> new Bill(null))).isEqualTo("{'payment':null}");
     }
 
     static final class Flat {
@@ -183,16 +307,18 @@ class JsonStatesTest {
         String stored = "{'type':'card','type':'VISA','newer':{'type':'bank','type':'SEPA'}}";
 
         assertThat(save(Means.class, stored, was -> was)).isEqualTo(stored);
+        String added = "{'kind':'charge','charged':1,'kind':1.50}";
+        assertThat(save(Payment.class, added, was -> was)).isEqualTo(added);
     }
 
-    record Plan(String kind) {}
+    record Plan(String kind, Payment payment) {}
 
     @Test
-    void theSubtypesOfAnotherStateDoNotCount() {
-        save(Bill.class, "{'payment':{'kind':'charge','charged':5}}", was -> was);
+    void aPlainFieldWithTheNameOfTheIdOfASubclassMayChange() {
+        String stored = "{'kind':'basic','payment':{'kind':'charge','charged':5},'newer':1}";
 
-        assertThat(save(Plan.class, "{'kind':'basic','newer':1}", was -> new Plan("gold")))
-                .isEqualTo("{'kind':'gold','newer':1}");
+        assertThat(save(Plan.class, stored, was -> new Plan("gold", was.payment())))
+                .isEqualTo(stored.replace("basic", "gold"));
     }
 
     @JsonIncludeProperties("count")
@@ -219,26 +345,6 @@ class JsonStatesTest {
                         save(Seats.class, stored, was -> new Seats(was.all().subList(1, 2))))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("'preferred'");
-    }
-
-    static final class Either {
-        @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXTERNAL_PROPERTY, property = "is")
-        @JsonSubTypes({
-            @JsonSubTypes.Type(name = "line", value = Line.class),
-            @JsonSubTypes.Type(name = "map", value = HashMap.class)
-        })
-        Object value;
-    }
-
-    @Test
-    void aKeptFieldThatWouldChangeTheStateIsNotSaved() {
-        String stored = "{'value':{'item':'pen','count':1,'newer':2},'is':'line'}";
-
-        assertThatThrownBy(() -> save(Either.class, stored, was -> {
-                    was.value = new HashMap<>(Map.of("count", 1));
-                    return was;
-                }))
-                .isInstanceOf(IllegalStateException.class);
     }
 
     @JsonIgnoreProperties("coupon")

@@ -57,11 +57,9 @@ public final class Durability<M, S> {
         } else if (!type.isInstance(next)) {
             throw new IllegalArgumentException(
                     "the effect saves a " + next.getClass().getName() + ", but the state is a " + type.getName());
-        } else if (stored == null || read.unknown().isEmpty()) {
-            return new Handled(effect, Bytes.wrap(json.write(type.cast(next))));
         }
         try {
-            return new Handled(effect, Bytes.wrap(json.write(type.cast(next), stored.toArray())));
+            return new Handled(effect, Bytes.wrap(json.write(type.cast(next), read)));
         } catch (IllegalStateException e) {
             throw new Unfit("its stored state stays as it is: " + e.getMessage());
         }

@@ -1,0 +1,288 @@
+package io.murmuration.membership.internal.jackson;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.introspect.ObjectIdInfo;
+import com.fasterxml.jackson.databind.introspect.VisibilityChecker;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
+import java.io.IOException;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the states of one class, and reports each field that their classes do not have. It refuses
+ * the classes with which Jackson would lose what another release has written. Thread-safe.
+ */
+final class StateReader {
+
+    private static final ThreadLocal<UnknownFields> UNKNOWN = new ThreadLocal<>();
+
+    private final KeepingUnknown classes = new KeepingUnknown();
+    private final JsonMapper mapper = JsonPayloads.builder()
+            .annotationIntrospector(classes)
+            .addModules(JsonPayloads.modules())
+            .addModule(new SimpleModule("NotingUnknown").setDeserializerModifier(new ReportingUnknown()))
+            .addHandler(new NotingUnknown())
+            .build();
+
+    <T> T read(JsonPayloads<T> payloads, byte[] json, UnknownFields unknown) {
+        UNKNOWN.set(unknown);
+        try {
+            return payloads.read(mapper, json);
+        } finally {
+            UNKNOWN.remove();
+        }
+    }
+
+    /** Returns whether a class that it has met has {@code @JsonIdentityInfo}. */
+    boolean hasObjectIds() {
+        return classes.hasObjectIds;
+    }
+
+    private static final class KeepingUnknown extends JacksonAnnotationIntrospector {
+
+        private static final long serialVersionUID = 1;
+
+        private volatile boolean hasObjectIds;
+
+        /** Many classes have {@code ignoreUnknown} only so that they can be read. */
+        @Override
+        public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
+            return super.findPropertyIgnoralByName(config, annotated).withoutIgnoreUnknown();
+        }
+
+        /** Jackson would not report the fields that such a list lacks. */
+        @Override
+        public JsonIncludeProperties.Value findPropertyInclusionByName(MapperConfig<?> config, Annotated annotated) {
+            return JsonIncludeProperties.Value.all();
+        }
+
+        /** The old release would write the old name beside the new one, and either may be newer. */
+        @Override
+        public @Nullable List<PropertyName> findPropertyAliases(Annotated annotated) {
+            if (super.findPropertyAliases(annotated) != null) {
+                throw new IllegalArgumentException("a state cannot have @JsonAlias, which would lose the changes of"
+                        + " another release: keep the stored name with @JsonProperty");
+            }
+            return null;
+        }
+
+        /**
+         * Jackson skips the values that a newer release has added to an object in the shape of an
+         * array. And a default would be saved in place of its new constant of an enum.
+         */
+        @Override
+        public JsonFormat.@Nullable Value findFormat(Annotated annotated) {
+            JsonFormat.Value format = super.findFormat(annotated);
+            if (format == null) {
+                return null;
+            }
+            boolean mayBeBean = !(annotated instanceof AnnotatedMethod) && !Libraries.isKnown(annotated.getRawType());
+            if (format.getShape() == JsonFormat.Shape.ARRAY && mayBeBean) {
+                throw new IllegalArgumentException(
+                        "a state cannot have the shape ARRAY, which would lose the fields of other releases");
+            }
+            return format.withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                    .withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        }
+
+        @Override
+        public @Nullable ObjectIdInfo findObjectIdInfo(Annotated annotated) {
+            ObjectIdInfo info = super.findObjectIdInfo(annotated);
+            if (info != null) {
+                hasObjectIds = true;
+            }
+            return info;
+        }
+
+        /** Jackson would read an ignored component of a record, so it gets another name instead. */
+        @Override
+        public @Nullable PropertyName findNameForDeserialization(Annotated annotated) {
+            return annotated instanceof AnnotatedParameter parameter && isIgnoredComponent(parameter)
+                    ? PropertyName.construct("ignored " + parameter.getIndex())
+                    : super.findNameForDeserialization(annotated);
+        }
+
+        @Override
+        public boolean hasIgnoreMarker(AnnotatedMember member) {
+            return super.hasIgnoreMarker(member)
+                    && componentsOf(member).noneMatch(each -> each.getName().equals(member.getName()));
+        }
+
+        private static boolean isIgnoredComponent(AnnotatedParameter parameter) {
+            List<RecordComponent> components = componentsOf(parameter).toList();
+            return components.size() == parameter.getOwner().getParameterCount()
+                    && components.get(parameter.getIndex()).getAccessor().isAnnotationPresent(JsonIgnore.class);
+        }
+
+        private static Stream<RecordComponent> componentsOf(AnnotatedMember member) {
+            return Stream.ofNullable(member.getDeclaringClass().getRecordComponents())
+                    .flatMap(Stream::of);
+        }
+
+        /** Lombok gives the fields of a builder other names if they have defaults. */
+        @Override
+        public VisibilityChecker<?> findAutoDetectVisibility(AnnotatedClass declared, VisibilityChecker<?> usual) {
+            return super.findAutoDetectVisibility(
+                    declared,
+                    declared.hasAnnotation(JsonPOJOBuilder.class)
+                            ? usual.withSetterVisibility(JsonAutoDetect.Visibility.ANY)
+                            : usual);
+        }
+
+        /** Its fields hold a hash that is wrong in the next process. */
+        @Override
+        public @Nullable Object findValueInstantiator(AnnotatedClass declared) {
+            if (Libraries.isProtobuf(declared.getRawType())) {
+                throw new IllegalArgumentException("a state cannot have the fields of the message " + declared.getName()
+                        + " of Protocol Buffers: store its bytes");
+            }
+            return super.findValueInstantiator(declared);
+        }
+
+        /** Jackson reports no unknown field of such a class. */
+        @Override
+        public @Nullable NameTransformer findUnwrappingNameTransformer(AnnotatedMember member) {
+            if (super.findUnwrappingNameTransformer(member) != null) {
+                throw new IllegalArgumentException(
+                        "a state cannot have @JsonUnwrapped, which would lose the fields of other releases");
+            }
+            return null;
+        }
+
+        /** The default would be saved in place of a newer release's subclass. */
+        @Override
+        public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
+            JsonTypeInfo.Value info = super.findPolymorphicTypeInfo(config, annotated);
+            return info == null ? null : info.withDefaultImpl(null);
+        }
+
+        /** The default is then read by its own id. */
+        @Override
+        public List<NamedType> findSubtypes(Annotated annotated) {
+            List<NamedType> all = new ArrayList<>(Objects.requireNonNullElse(super.findSubtypes(annotated), List.of()));
+            JsonTypeInfo info = annotated.getAnnotation(JsonTypeInfo.class);
+            if (info != null && annotated.getRawType().isAssignableFrom(info.defaultImpl())) {
+                all.add(new NamedType(info.defaultImpl()));
+            }
+            return all;
+        }
+    }
+
+    private static final class NotingUnknown extends DeserializationProblemHandler {
+
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context, JsonParser json, JsonDeserializer<?> of, Object bean, String name)
+                throws IOException {
+            Field field = Field.read(name, json);
+            if (of instanceof BuilderBasedDeserializer) {
+                UNKNOWN.get().ofBuilders.add(field);
+            } else {
+                UNKNOWN.get().add(bean, field);
+            }
+            return true;
+        }
+
+        /** An object may have been stored before its class got subclasses. */
+        @Override
+        public @Nullable JavaType handleMissingTypeId(
+                DeserializationContext context, JavaType base, TypeIdResolver ids, String failure) {
+            JsonTypeInfo info = context.getConfig()
+                    .introspectClassAnnotations(base)
+                    .getClassAnnotations()
+                    .get(JsonTypeInfo.class);
+            return info != null && base.isTypeOrSuperTypeOf(info.defaultImpl())
+                    ? context.getTypeFactory().constructSpecializedType(base, info.defaultImpl())
+                    : null;
+        }
+    }
+
+    private static final class ReportingUnknown extends BeanDeserializerModifier {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
+            JsonDeserializer<?> reader =
+                    usual instanceof BeanDeserializerBase fields ? withIgnored(config, bean, fields) : usual;
+            return reader instanceof BuilderBasedDeserializer ? new Built(reader) : reader;
+        }
+
+        /** Another release may store a field that has {@code @JsonIgnore} in this one. */
+        private static JsonDeserializer<?> withIgnored(
+                DeserializationConfig config, BeanDescription bean, BeanDeserializerBase usual) {
+            Set<String> skipped = new HashSet<>(bean.getIgnoredPropertyNames());
+            boolean hasSuch = false;
+            for (AnnotatedField each : bean.getClassInfo().fields()) {
+                hasSuch |= each.hasAnnotation(JsonIgnore.class) && skipped.remove(each.getName());
+            }
+            skipped.addAll(config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo())
+                    .findIgnoredForDeserialization());
+            return hasSuch ? usual.withByNameInclusion(skipped, null) : usual;
+        }
+    }
+
+    /** Gives an object the unknown fields of its builder. */
+    private static final class Built extends DelegatingDeserializer {
+
+        private static final long serialVersionUID = 1;
+
+        Built(JsonDeserializer<?> builder) {
+            super(builder);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> builder) {
+            return new Built(builder);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            UnknownFields unknown = UNKNOWN.get();
+            int ofOuter = unknown.ofBuilders.size();
+            Object built = super.deserialize(json, context);
+            List<Field> own = unknown.ofBuilders.subList(ofOuter, unknown.ofBuilders.size());
+            own.forEach(field -> unknown.add(built == null ? handledType() : built, field));
+            own.clear();
+            return built;
+        }
+    }
+}
