@@ -19,9 +19,9 @@ import io.murmuration.consensus.raft.Progress;
 import io.murmuration.consensus.raft.Proposal;
 import io.murmuration.consensus.raft.ReplicaSet;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,7 +209,7 @@ final class ReconfigurationHandler {
             refuse(origin, id, IN_PROGRESS);
             return;
         }
-        Map<Long, Long> replies = new HashMap<>();
+        Map<Long, Long> replies = new TreeMap<>();
         for (ReplicaSet voters : List.of(configuration().voters(), votersAfter(changes))) {
             for (int i = 0; i < voters.size(); i++) {
                 replies.put(voters.at(i), replies(voters.at(i)));
