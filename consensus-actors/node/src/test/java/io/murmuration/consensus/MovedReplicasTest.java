@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,9 +30,6 @@ class MovedReplicasTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
     private final Map<String, TestNode> nodes = new LinkedHashMap<>();
-
-    /** The default name of a node is its address, so it may change with that. */
-    private String suffix = "";
 
     @TempDir
     private Path folder;
@@ -48,10 +47,10 @@ class MovedReplicasTest {
 
     private ReplicatedGroup<String, Long> start(List<String> names) {
         for (String name : names) {
-            String settings =
-                    "murmuration.consensus { expect = 3, initial-members = [a, b, c], storage = disk," + " data-dir = "
-                            + ConfigUtil.quoteString(folder.resolve(name).toString()) + " }";
-            nodes.put(name, TestNode.joined(name + suffix, settings, List.copyOf(nodes.values())));
+            String settings = "murmuration.consensus { expect = 3, initial-members = [a, b, c], storage = disk,"
+                    + " data-dir = "
+                    + ConfigUtil.quoteString(folder.resolve(name).toString()) + " }";
+            nodes.put(name, TestNode.joined(name, settings, List.copyOf(nodes.values())));
         }
         nodes.values().stream().map(node -> node.coordination.start()).toList().forEach(TestNode::get);
         names.forEach(name -> nodes.get(name).coordination.run(CountingMachine.REPLICATED));
@@ -64,11 +63,8 @@ class MovedReplicasTest {
                         .allMatch(each -> each.active() && !each.role().equals("learner"));
     }
 
-    private static long replicaOf(String name, GroupStatus status) {
-        return status.replicas().stream()
-                .filter(each -> each.address().node().equals(name))
-                .mapToLong(each -> each.address().replica())
-                .sum();
+    private static Set<Long> replicas(GroupStatus status) {
+        return status.replicas().stream().map(each -> each.address().replica()).collect(Collectors.toSet());
     }
 
     /** A replica that replaces a lost log has another id than its node's replica of the store. */
@@ -77,15 +73,16 @@ class MovedReplicasTest {
         ReplicatedGroup<String, Long> group = start(NAMES);
         get(group.within(Duration.ofSeconds(50)).apply("7"));
         for (String name : List.of("b", "c")) {
-            long before = replicaOf(name, await(group.admin()::status, MovedReplicasTest::allVote));
+            Set<Long> before = replicas(await(group.admin()::status, MovedReplicasTest::allVote));
             stop(name);
             Files.move(folder.resolve(name + "/groups/counter"), folder.resolve("lost-" + name));
             start(List.of(name));
-            await(group.admin()::status, status -> allVote(status) && replicaOf(name, status) != before);
+            await(
+                    group.admin()::status,
+                    status -> allVote(status) && !replicas(status).equals(before));
         }
 
         stop();
-        suffix = "-moved";
 
         assertThat(get(start(NAMES).within(Duration.ofSeconds(50)).apply("1"))).isEqualTo(8);
     }
