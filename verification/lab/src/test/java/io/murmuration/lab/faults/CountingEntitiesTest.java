@@ -168,6 +168,8 @@ class CountingEntitiesTest {
     private void awaitOwners() {
         String owners = "SELECT DISTINCT node FROM counter WHERE " + HOT + " AND node = ";
         for (Node each : nodes.running) {
+            // Beside instances that count as fast as they can, a JVM may take minutes to start.
+            await(each.name() + " starts", () -> Files.exists(each.folder().resolve(CountingNode.STEPS)));
             await(each.name() + " counts hot ids", () -> count(owners + "'" + each.name() + "'") > 0);
         }
     }
