@@ -115,12 +115,9 @@ class GroupMembershipTest {
 
     @Test
     void noChangeIsProposedThatAVoterWhichHasJustDiedWouldHaveToCommit() {
-        Cluster cluster = new Cluster(2, 2, GroupSettings.Limits.DEFAULT);
+        Cluster cluster = twoVotersAndALearner();
         Node leader = cluster.leader();
-        long other = cluster.follower().id;
-        cluster.newcomer(3);
-        add(cluster, leader, Node.address(3));
-        cluster.ticks(40);
+        long other = leader.id == 1 ? 2 : 1;
         cluster.cutOff.add(other);
 
         leader.ask(new Request.PromoteReplica(cluster.nextId(), 3));
@@ -131,12 +128,9 @@ class GroupMembershipTest {
 
     @Test
     void aLearnerThatHasJustDiedDoesNotTakeAFreeSeat() {
-        Cluster cluster = new Cluster(2, 2, GroupSettings.Limits.DEFAULT);
+        Cluster cluster = twoVotersAndALearner();
         Node leader = cluster.leader();
-        long other = cluster.follower().id;
-        cluster.newcomer(3);
-        add(cluster, leader, Node.address(3));
-        cluster.ticks(40);
+        long other = leader.id == 1 ? 2 : 1;
         cluster.cutOff.add(3L);
 
         assertThat(remove(cluster, leader, other)).isInstanceOf(Response.Done.class);
@@ -308,6 +302,15 @@ class GroupMembershipTest {
             assertThat(failed.reason()).isEqualTo(Reason.CHANGE_REFUSED);
             assertThat(failed.message()).contains(why);
         });
+    }
+
+    private static Cluster twoVotersAndALearner() {
+        Cluster cluster = new Cluster(2, 2, GroupSettings.Limits.DEFAULT);
+        Node leader = cluster.leader();
+        cluster.newcomer(3);
+        add(cluster, leader, Node.address(3));
+        cluster.ticks(40);
+        return cluster;
     }
 
     /** A change of the voters waits for their next replies. */
