@@ -439,7 +439,7 @@ public final class Copies {
     }
 
     /** Returns the fields of its objects, from the class up to its superclasses. */
-    private static Stream<Field> fieldsOf(Class<?> type) {
+    static Stream<Field> fieldsOf(Class<?> type) {
         return declaredBy(type).filter(field -> !Modifier.isStatic(field.getModifiers()));
     }
 

@@ -81,7 +81,7 @@ public final class JsonStates<T> {
             return json;
         }
         Set<String> names = former.unknown.names();
-        if (reader.hasObjectIds() || names.contains("@id")) {
+        if (reader.hasObjectIds() || former.unknown.hasObjectIds()) {
             // Such a field may refer to an object that has gone, or has another id now.
             throw UnknownFields.notWhole(Collections.max(names));
         }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -19,6 +20,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
@@ -115,17 +117,52 @@ final class StateReader {
             }
             boolean mayBeBean = !(annotated instanceof AnnotatedMethod) && !Libraries.isKnown(annotated.getRawType());
             if (format.getShape() == JsonFormat.Shape.ARRAY && mayBeBean) {
-                throw new IllegalArgumentException(
-                        "a state cannot have the shape ARRAY, which would lose the fields of other releases");
+                throw OwnFormats.refused("the shape ARRAY");
             }
             return format.withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
                     .withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
         }
 
         @Override
+        public @Nullable Object findDeserializer(Annotated annotated) {
+            return OwnFormats.ofDeserializer(super.findDeserializer(annotated));
+        }
+
+        @Override
+        public @Nullable Object findContentDeserializer(Annotated annotated) {
+            return OwnFormats.ofDeserializer(super.findContentDeserializer(annotated));
+        }
+
+        @Override
+        public @Nullable Object findDeserializationConverter(Annotated annotated) {
+            return OwnFormats.ofConverter(super.findDeserializationConverter(annotated));
+        }
+
+        @Override
+        public @Nullable Object findDeserializationContentConverter(AnnotatedMember member) {
+            return OwnFormats.ofConverter(super.findDeserializationContentConverter(member));
+        }
+
+        /** The fields of another release would become entries that a handler does not copy. */
+        @Override
+        public @Nullable Boolean hasAnySetter(Annotated annotated) {
+            if (Boolean.TRUE.equals(super.hasAnySetter(annotated))) {
+                throw OwnFormats.refused("@JsonAnySetter");
+            }
+            return null;
+        }
+
+        /** A release without the annotation sees only from this name that objects have ids. */
+        @Override
         public @Nullable ObjectIdInfo findObjectIdInfo(Annotated annotated) {
             ObjectIdInfo info = super.findObjectIdInfo(annotated);
             if (info != null) {
+                if (!info.getPropertyName().hasSimpleName(UnknownFields.OBJECT_ID)
+                        || info.getGeneratorType() == ObjectIdGenerators.PropertyGenerator.class) {
+                    throw new IllegalArgumentException("a state cannot have ids of its own in @JsonIdentityInfo, which"
+                            + " another release would take for plain values: use IntSequenceGenerator, and name no"
+                            + " property");
+                }
                 hasObjectIds = true;
             }
             return info;
@@ -180,8 +217,7 @@ final class StateReader {
         @Override
         public @Nullable NameTransformer findUnwrappingNameTransformer(AnnotatedMember member) {
             if (super.findUnwrappingNameTransformer(member) != null) {
-                throw new IllegalArgumentException(
-                        "a state cannot have @JsonUnwrapped, which would lose the fields of other releases");
+                throw OwnFormats.refused("@JsonUnwrapped");
             }
             return null;
         }
@@ -241,8 +277,13 @@ final class StateReader {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> usual) {
-            JsonDeserializer<?> reader =
-                    usual instanceof BeanDeserializerBase fields ? withIgnored(config, bean, fields) : usual;
+            if (!(usual instanceof BeanDeserializerBase fields)) {
+                return usual;
+            }
+            ValueInstantiator creator = fields.getValueInstantiator();
+            OwnFormats.requireWhole(creator.getDelegateType(config), bean.getBeanClass());
+            OwnFormats.requireWhole(creator.getArrayDelegateType(config), bean.getBeanClass());
+            JsonDeserializer<?> reader = withIgnored(config, bean, fields);
             return reader instanceof BuilderBasedDeserializer ? new Built(reader) : reader;
         }
 

@@ -2,12 +2,15 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Place;
 import io.murmuration.security.text.ShownText;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * in a field or under a key of a map, inherits them. In doubt, the next state is refused.
  */
 final class UnknownFields {
+
+    static final String OBJECT_ID = "@id";
 
     /** The names that a class or one of its supertypes gives up. Jackson reads only the nearest. */
     private static final ClassValue<List<String>> REMOVED = new ClassValue<>() {
@@ -45,6 +51,17 @@ final class UnknownFields {
                     .filter(each -> !Libraries.isOfJdk(each))
                     .filter(each ->
                             !each.isInterface() || each.isSealed() || each.isAnnotationPresent(JsonTypeInfo.class))
+                    .toList();
+        }
+    };
+
+    private static final ClassValue<List<AnnotatedField>> PARTS = new ClassValue<>() {
+        @Override
+        protected List<AnnotatedField> computeValue(Class<?> type) {
+            return Copies.fieldsOf(type)
+                    .filter(each -> !each.getType().isPrimitive() && !Modifier.isTransient(each.getModifiers()))
+                    .filter(each -> !Libraries.isOfJdk(each.getDeclaringClass()) && each.trySetAccessible())
+                    .map(each -> new AnnotatedField(null, each, null))
                     .toList();
         }
     };
@@ -71,6 +88,13 @@ final class UnknownFields {
         Set<String> names = new TreeSet<>();
         byObject.values().forEach(fields -> fields.forEach(field -> names.add(field.name())));
         return names;
+    }
+
+    /** Returns whether another release has written ids for {@code @JsonIdentityInfo}. */
+    boolean hasObjectIds() {
+        return byObject.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(each -> each.name().equals(OBJECT_ID) || each.json().contains('"' + OBJECT_ID + "\":"));
     }
 
     /** Notes where the objects are, before the application changes them. */
@@ -110,12 +134,60 @@ final class UnknownFields {
         }
         byObject.forEach((owner, fields) -> {
             // A constructor has copied it, or a new object may be its changed form.
-            if (!before.containsKey(owner) || (!present.contains(owner) && mayLose(owner, fields, created))) {
+            boolean mayBeChanged = !present.contains(owner)
+                    && neededBy(before.get(owner)).findAny().isPresent()
+                    && !Collections.disjoint(KINDS.get(owner.getClass()), created);
+            if (!before.containsKey(owner) || mayBeChanged) {
                 throw notWhole(fields.get(0).name());
             }
         });
+        requireNoCopies(places, before, origins);
         return WrittenObjects.write(
                 next, places.stream().map(each -> fieldsOf(origins.get(each))).toList());
+    }
+
+    /**
+     * A new object that has the very value of a stored one of its kind may be its changed copy. It
+     * must then get the fields of that one.
+     */
+    private void requireNoCopies(List<Place> places, IdentityHashMap<Object, Place> before, Map<Place, Place> origins) {
+        IdentityHashMap<Object, Place> sources = new IdentityHashMap<>();
+        stored.forEach(each -> partsOf(each, before).forEach(part -> sources.put(part, each)));
+        for (Place each : places) {
+            if (each.value == null || before.containsKey(each.value)) {
+                continue;
+            }
+            Place origin = origins.get(each);
+            List<Class<?>> kinds = KINDS.get(each.value.getClass());
+            partsOf(each, before)
+                    .map(sources::get)
+                    .filter(source -> source != null && !source.equals(origin))
+                    .filter(source -> !Collections.disjoint(KINDS.get(classOf(source.value)), kinds))
+                    .flatMap(source -> Stream.concat(neededBy(source), neededBy(origin)))
+                    .findFirst()
+                    .ifPresent(field -> {
+                        throw notWhole(field.name());
+                    });
+        }
+    }
+
+    /** Returns the values that are created anew at each read, so that no constant is among them. */
+    private static Stream<Object> partsOf(Place place, IdentityHashMap<Object, Place> before) {
+        Object owner = place.value;
+        return owner == null
+                ? Stream.empty()
+                : PARTS.get(owner.getClass()).stream()
+                        .map(field -> field.getValue(owner))
+                        .filter(part -> (part instanceof String text && !text.isEmpty())
+                                || (part instanceof Collection<?> elements && !elements.isEmpty())
+                                || part instanceof UUID
+                                || before.containsKey(part));
+    }
+
+    /** A record reads a missing field as null. Another class may have a default. */
+    private Stream<Field> neededBy(@Nullable Place place) {
+        boolean isRecord = place != null && place.value instanceof Record;
+        return fieldsOf(place).stream().filter(field -> !(isRecord && field.isNull()));
     }
 
     private List<Field> fieldsOf(@Nullable Place place) {
@@ -138,12 +210,6 @@ final class UnknownFields {
 
     private static Class<?> classOf(@Nullable Object value) {
         return value == null ? Void.class : value instanceof Map ? Map.class : value.getClass();
-    }
-
-    /** A record reads a missing field as null. Another class may have a default. */
-    private static boolean mayLose(Object owner, List<Field> fields, Set<Class<?>> created) {
-        return !(owner instanceof Record && fields.stream().allMatch(Field::isNull))
-                && !Collections.disjoint(KINDS.get(owner.getClass()), created);
     }
 
     private static Stream<Class<?>> supertypes(Class<?> type) {

@@ -3,8 +3,6 @@ package io.murmuration.membership.internal.jackson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -433,17 +431,6 @@ class CopiesTest {
         Object value = "own";
     }
 
-    static class Open {
-        @JsonAnyGetter
-        @JsonAnySetter
-        final Map<String, Object> value = new LinkedHashMap<>();
-
-        Open with(Object next) {
-            value.put("n", next);
-            return this;
-        }
-    }
-
     private static Map<Integer, String> inAccessOrder() {
         Map<Integer, String> recent = new LinkedHashMap<>(4, 1, true);
         recent.putAll(TWO);
@@ -524,7 +511,6 @@ class CopiesTest {
                 Arguments.of(new Dated(java.sql.Date.valueOf("2027-01-01")), "with its class"),
                 Arguments.of(new WithoutSetter(), "2 of its 1"),
                 Arguments.of(new Hiding().with("of the superclass"), "not equal"),
-                Arguments.of(new Open().with(5L), "with its class"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
                 Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),
                 Arguments.of(new Keys(new IdentityHashMap<>()), "identity"),
@@ -619,7 +605,6 @@ class CopiesTest {
                 new Plain(Collections.synchronizedMap(new HashMap<>(TWO))),
                 new Plain(Collections.unmodifiableMap(new LinkedHashMap<>(TWO))),
                 new Tags(Collections.newSetFromMap(new ConcurrentHashMap<>())),
-                new Open().with("text"),
                 new Labels(Set.of("a")),
                 new AsValue("tea"),
                 new Boxed("count").with(new AtomicLong()),

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
@@ -14,11 +16,18 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import io.murmuration.membership.UnreadablePayloadException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -77,6 +86,34 @@ class JsonStatesTest {
         assertThatThrownBy(() -> withLines(lines -> List.of(new Line("pen", 2), lines.get(1))))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("'price'");
+    }
+
+    @Test
+    void norIsAChangedCopyBesideItsOriginal() {
+        assertThatThrownBy(() -> withLines(
+                        lines -> List.of(lines.get(0), new Line(lines.get(0).item(), 2))))
+                .hasMessageContaining("'price'");
+        assertThat(withLines(
+                        lines -> List.of(lines.get(0), new Line(lines.get(1).item(), 3))))
+                .contains("'price':1.10},{'item':'ink','count':3}]");
+    }
+
+    record Desk(Line current, List<Line> next) {}
+
+    @Test
+    void aChangedCopyInheritsNothingFromAnotherObjectWhosePlaceItTakes() {
+        String stored = "{'current':{'item':'pen','count':1,'for':'ann'},'next':[{'item':'ink','count':1}]}";
+
+        assertThatThrownBy(() -> save(
+                        Desk.class,
+                        stored,
+                        was -> new Desk(new Line(was.next().get(0).item(), 2), List.of())))
+                .hasMessageContaining("'for'");
+        assertThat(save(
+                        Desk.class,
+                        stored,
+                        was -> new Desk(new Line(was.current().item(), 2), was.next())))
+                .contains("'count':2,'for':'ann'");
     }
 
     record Parcels(List<Line> open, Map<String, Line> shipped) {}
@@ -287,6 +324,82 @@ class JsonStatesTest {
                 .hasMessageContaining("ARRAY");
     }
 
+    record Picked(int count) {
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static Picked of(Map<String, Integer> fields) {
+            return new Picked(fields.get("count"));
+        }
+    }
+
+    static final class PriceReader extends JsonDeserializer<Price> {
+        @Override
+        public Price deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            JsonNode tree = context.readTree(json);
+            return new Price((tree.isObject() ? tree.get("cents") : tree).asInt());
+        }
+    }
+
+    static final class PriceOfTree extends StdConverter<JsonNode, Price> {
+        @Override
+        public Price convert(JsonNode tree) {
+            return new Price(tree.get("cents").asInt());
+        }
+    }
+
+    record ReadByHand(
+            @JsonDeserialize(using = PriceReader.class) Price price) {}
+
+    record Converted(
+            @JsonDeserialize(contentConverter = PriceOfTree.class)
+            List<Price> prices) {}
+
+    static final class Open {
+        int count;
+
+        @JsonAnySetter
+        void skip(String name, Object value) {}
+    }
+
+    @Test
+    void andOneThatPicksItsFieldsItself() {
+        Price price = new Price(1);
+
+        assertThatThrownBy(() -> new JsonStates<>(Picked.class).write(new Picked(1)))
+                .hasMessageContaining("created from Map");
+        assertThatThrownBy(() -> new JsonStates<>(ReadByHand.class).write(new ReadByHand(price)))
+                .hasMessageContaining("PriceReader");
+        assertThatThrownBy(() -> new JsonStates<>(Converted.class).write(new Converted(List.of(price))))
+                .hasMessageContaining("created from JsonNode");
+        assertThatThrownBy(() -> new JsonStates<>(Open.class).write(new Open())).hasMessageContaining("@JsonAnySetter");
+    }
+
+    record Scores(@JsonValue Map<String, Integer> byName) {
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Scores {}
+    }
+
+    record Cents(@JsonValue int value) {}
+
+    static final class CentsReader extends JsonDeserializer<Cents> {
+        @Override
+        public Cents deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return new Cents(json.getIntValue());
+        }
+    }
+
+    record Wrapped(
+            Scores scores,
+            @JsonDeserialize(using = CentsReader.class) Cents cents) {}
+
+    @Test
+    void aWrapperOfAMapOrANumberIsNot() {
+        String stored = "{'scores':{'ann':1},'cents':5,'newer':1}";
+
+        assertThat(save(Wrapped.class, stored, was -> was)).isEqualTo(stored);
+    }
+
     record Measured(Map<String, Object> values, double offset) {}
 
     @Test
@@ -346,6 +459,24 @@ class JsonStatesTest {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("'preferred'");
     }
+
+    @JsonIdentityInfo(generator = ObjectIdGenerators.PropertyGenerator.class, property = "name")
+    static final class Named {
+        String name = "a";
+    }
+
+    @Test
+    void aReleaseWithoutObjectIdsSeesThoseOfAnother() {
+        String stored = "{'all':[{'cents':1,'seat':{'@id':1}},{'cents':2,'seat':1}]}";
+
+        assertThatThrownBy(() ->
+                        save(Prices.class, stored, was -> new Prices(was.all().subList(1, 2))))
+                .hasMessageContaining("'seat'");
+        assertThatThrownBy(() -> new JsonStates<>(Named.class).write(new Named()))
+                .hasMessageContaining("IntSequenceGenerator");
+    }
+
+    record Prices(List<Price> all) {}
 
     @JsonIgnoreProperties("coupon")
     record AddedAgain(String coupon) {}
