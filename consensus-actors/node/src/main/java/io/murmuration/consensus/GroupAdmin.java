@@ -12,16 +12,20 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
 import io.murmuration.consensus.internal.client.GroupClient;
+import io.murmuration.consensus.internal.node.GroupBootstrap;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.store.MemberNotes;
 import io.murmuration.consensus.store.QuietMessages;
 import io.murmuration.consensus.store.StoreCodec;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 
 /** Status and members of a group. Thread-safe; fails as {@link Kv} does. */
 public final class GroupAdmin {
@@ -156,6 +160,44 @@ public final class GroupAdmin {
     @InternalApi
     public CompletionStage<QuietTimes> endQuietTimes() {
         return groupClient.command(QuietMessages::encodeEnd, QuietMessages::decode);
+    }
+
+    /**
+     * Returns the groups of applications that run on some node, and have no leader. One that runs
+     * nowhere may be out of use.
+     *
+     * @param answer how long the leader of a group may take, and after it the other replicas
+     */
+    @InternalApi
+    public CompletionStage<List<String>> leaderless(Duration answer) {
+        return GroupBootstrap.founded(store()).thenCompose(names -> {
+            List<CompletableFuture<Boolean>> lack = names.stream()
+                    .map(name -> lacksLeader(new GroupAdmin(groupClient.of(name).within(answer))))
+                    .map(CompletionStage::toCompletableFuture)
+                    .toList();
+            return all(lack)
+                    .thenApply(lacks -> IntStream.range(0, names.size())
+                            .filter(lacks::get)
+                            .mapToObj(names::get)
+                            .toList());
+        });
+    }
+
+    private CompletionStage<Boolean> lacksLeader(GroupAdmin group) {
+        return group.status()
+                .thenApply(led -> false)
+                .exceptionallyCompose(silent -> status().thenCompose(store -> all(store.replicas().stream()
+                                .map(node -> group.status(node.address().endpoint())
+                                        .handle((there, none) -> Optional.ofNullable(there))
+                                        .toCompletableFuture())
+                                .toList()))
+                        .thenApply(views -> views.stream().anyMatch(Optional::isPresent)
+                                && views.stream().flatMap(Optional::stream).allMatch(view -> view.leader() == 0)));
+    }
+
+    private static <T> CompletionStage<List<T>> all(List<CompletableFuture<T>> answers) {
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
     }
 
     /** Returns the latest report of the autopilot, which manages the voters. */

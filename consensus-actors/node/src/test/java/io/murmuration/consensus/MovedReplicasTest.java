@@ -45,7 +45,7 @@ class MovedReplicasTest {
         }
     }
 
-    private ReplicatedGroup<String, Long> start(List<String> names) {
+    private void startNodes(List<String> names) {
         for (String name : names) {
             String settings = "murmuration.consensus { expect = 3, initial-members = [a, b, c], storage = disk,"
                     + " data-dir = "
@@ -53,6 +53,10 @@ class MovedReplicasTest {
             nodes.put(name, TestNode.joined(name, settings, List.copyOf(nodes.values())));
         }
         nodes.values().stream().map(node -> node.coordination.start()).toList().forEach(TestNode::get);
+    }
+
+    private ReplicatedGroup<String, Long> start(List<String> names) {
+        startNodes(names);
         names.forEach(name -> nodes.get(name).coordination.run(CountingMachine.REPLICATED));
         return nodes.get("a").coordination.ask(CountingMachine.REPLICATED);
     }
@@ -65,6 +69,24 @@ class MovedReplicasTest {
 
     private static Set<Long> replicas(GroupStatus status) {
         return status.replicas().stream().map(each -> each.address().replica()).collect(Collectors.toSet());
+    }
+
+    @Test
+    void aNodeThatDoesNotRunAGroupSeesThatItHasNoLeader() {
+        ReplicatedGroup<String, Long> group = start(NAMES);
+        await(group.admin()::status, MovedReplicasTest::allVote);
+        Duration answer = Duration.ofSeconds(2);
+        assertThat(get(nodes.get("a").coordination.admin().leaderless(answer))).isEmpty();
+
+        stop();
+        startNodes(NAMES);
+        GroupAdmin admin = nodes.get("a").coordination.admin();
+        assertThat(get(admin.leaderless(answer))).as("while it runs nowhere").isEmpty();
+
+        nodes.get("c").coordination.run(CountingMachine.REPLICATED);
+        await(() -> admin.leaderless(answer), List.of(CountingMachine.REPLICATED.name())::equals);
+        nodes.get("b").coordination.run(CountingMachine.REPLICATED);
+        await(() -> admin.leaderless(answer), List::isEmpty);
     }
 
     /** A replica that replaces a lost log has another id than its node's replica of the store. */

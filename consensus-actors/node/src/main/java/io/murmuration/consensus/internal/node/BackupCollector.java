@@ -3,7 +3,6 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Kv;
-import io.murmuration.consensus.api.Bytes;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Reason;
@@ -14,7 +13,6 @@ import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
 import io.murmuration.consensus.store.Store;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -166,10 +164,8 @@ public final class BackupCollector {
             FrozenGroup store, List<String> founded, Map<String, Parking> parked, Map<String, State> given) {
 
         static Known in(FrozenGroup frozen, Store store, long cluster) {
-            Bytes founders = GroupBootstrap.founders();
-            List<String> founded = ParkedGroup.find(store, KeyRange.prefix(founders)).stream()
-                    .map(entry -> entry.key().toArray())
-                    .map(key -> new String(key, founders.size(), key.length - founders.size(), StandardCharsets.UTF_8))
+            List<String> founded = ParkedGroup.find(store, KeyRange.prefix(GroupBootstrap.founders())).stream()
+                    .map(entry -> GroupBootstrap.groupOf(entry.key()))
                     .toList();
             Map<String, Parking> parked = new TreeMap<>();
             founded.forEach(group -> parked.put(group, ParkedGroup.in(store, group, cluster)));

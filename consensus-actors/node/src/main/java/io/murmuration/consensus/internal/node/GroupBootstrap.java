@@ -2,12 +2,15 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Kv;
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.OpResult;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.store.StoreCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -18,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * @param founder its replica id
  * @param begun whether its log was created
  */
-record GroupBootstrap(long founder, boolean begun) {
+public record GroupBootstrap(long founder, boolean begun) {
 
     private static final String FOUNDER = "founder/";
     private static final String BEGUN = "begun/";
@@ -32,6 +35,19 @@ record GroupBootstrap(long founder, boolean begun) {
     /** Returns how the keys begin that name the founders. The name of the group follows. */
     static Bytes founders() {
         return StoreCodec.claimKey(Bytes.of(FOUNDER));
+    }
+
+    static String groupOf(Bytes founderKey) {
+        int start = founders().size();
+        return new String(founderKey.toArray(), start, founderKey.size() - start, StandardCharsets.UTF_8);
+    }
+
+    /** Returns the names of all groups that a node has ever run. */
+    public static CompletionStage<List<String>> founded(Kv store) {
+        return store.find(Op.Range.of(KeyRange.prefix(founders())), ReadMode.LINEARIZABLE)
+                .thenApply(found -> found.entries().stream()
+                        .map(each -> groupOf(each.key()))
+                        .toList());
     }
 
     /** Records that the founder's log was created. */

@@ -169,7 +169,7 @@ final class ConsoleFeed {
             all.add(new StuckWork.Trouble("The Raft groups of this node are not checked.", "They have not answered."));
         }
         all.addAll(troubles.of(store));
-        return all;
+        return all.stream().distinct().toList();
     }
 
     /**

@@ -28,14 +28,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Finds the work that does not get done: slots that run nowhere, actors that outlived their node,
  * types of entities that are refused or late, jobs that fail, subscribers that are stuck, services
- * without an instance, and old copies of sites. It reads the store on a thread of its own, and only
- * when it is asked.
+ * without an instance, old copies of sites, and Raft groups without a leader. It reads the store on
+ * a thread of its own, and only when it is asked.
  */
 final class StuckWork {
 
@@ -56,6 +57,7 @@ final class StuckWork {
     private static final int PAUSE_FACTOR = 20;
 
     private static final long WAIT_MILLIS = 2_000;
+    private static final Duration GROUP_ANSWER = Duration.ofMillis(750);
 
     /** Within this, a subscriber that works stores its position, and a slot that moves arrives. */
     private static final long SECOND_LOOK_MILLIS = 500;
@@ -105,16 +107,20 @@ final class StuckWork {
         return known;
     }
 
-    /** Returns a trouble for each group of an application that has no leader. */
+    /** Returns a trouble for each group of an application whose replica here has no leader. */
     static List<Trouble> ofGroups(List<CoordinationStats.Replica> replicas) {
         return replicas.stream()
                 .filter(each -> !each.hasLeader())
                 .map(each -> each.status().group())
                 .filter(group -> !group.equals(Coordination.STORE))
-                .map(group -> new Trouble(
-                        "The Raft group " + group + " has no leader.",
-                        "Run it on the nodes that have its log. If most of its voters are gone, restore a backup."))
+                .map(StuckWork::leaderless)
                 .toList();
+    }
+
+    private static Trouble leaderless(String group) {
+        return new Trouble(
+                "The Raft group " + group + " has no leader.",
+                "Run it on the nodes that have its log. If most of its voters are gone, restore a backup.");
     }
 
     /** Returns which parts the last look has found in use, and which of them in trouble. */
@@ -125,6 +131,7 @@ final class StuckWork {
     private void look(ClusterStore store) {
         long began = System.nanoTime();
         try {
+            CompletionStage<List<String>> groups = store.coordination().admin().leaderless(GROUP_ANSWER);
             List<List<Trouble>> kinds = new ArrayList<>();
             VIEWS.forEach(view -> kinds.add(new ArrayList<>()));
             addSites(store, kinds.get(1));
@@ -148,13 +155,18 @@ final class StuckWork {
                 used.withObjectProperty(VIEWS.get(i)).put("warns", !kinds.get(i).isEmpty());
             }
             parts = used;
+            // A group that runs nowhere takes time, but no work.
+            long tookNanos = System.nanoTime() - began;
+            kinds.add(StoreRoutes.await(groups).stream()
+                    .map(StuckWork::leaderless)
+                    .toList());
             // Few are shown, so the first of each kind comes before the rest.
             known = Stream.concat(
                             kinds.stream().flatMap(kind -> kind.stream().limit(1)),
                             kinds.stream().flatMap(kind -> kind.stream().skip(1)))
                     .toList();
             // The first looks are slow for the classes that they load.
-            leastNanos = Math.min(2 * leastNanos, System.nanoTime() - began);
+            leastNanos = Math.min(2 * leastNanos, tookNanos);
             nextNanos =
                     System.nanoTime() + Math.min(LEAST_PAUSE_NANOS + PAUSE_FACTOR * leastNanos, 60 * LEAST_PAUSE_NANOS);
         } catch (CoordinationException e) {
