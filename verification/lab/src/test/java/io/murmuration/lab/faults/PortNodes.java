@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -17,6 +19,8 @@ import org.awaitility.Awaitility;
 abstract class PortNodes implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private final List<StoreProcess> nodes = new ArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
@@ -27,9 +31,7 @@ abstract class PortNodes implements AutoCloseable {
      * @param option the option of {@code murmuration node} that opens the port
      */
     PortNodes(String option, int count, Path folder) throws IOException {
-        List<String> free = FreePorts.find(3 * count, new SplittableRandom(System.nanoTime())).stream()
-                .map(port -> "127.0.0.1:" + port)
-                .toList();
+        List<String> free = addresses(3 * count);
         String seeds = String.join(",", free.subList(0, count));
         for (int node = 0; node < count; node++) {
             endpoints.add(free.get(count + node));
@@ -39,6 +41,18 @@ abstract class PortNodes implements AutoCloseable {
             String name = "n" + (node + 1);
             nodes.add(new StoreProcess(name, Files.createDirectories(folder.resolve(name)), arguments));
         }
+    }
+
+    /** A port is free until its node has started, so another test may find it too. */
+    private static List<String> addresses(int count) throws IOException {
+        List<String> free = new ArrayList<>();
+        while (free.size() < count) {
+            int port = FreePorts.find(1, new SplittableRandom()).get(0);
+            if (GIVEN.add(port)) {
+                free.add("127.0.0.1:" + port);
+            }
+        }
+        return free;
     }
 
     /** Waits until all nodes are ready for clients. */
