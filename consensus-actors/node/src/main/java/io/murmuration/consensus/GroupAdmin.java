@@ -192,7 +192,9 @@ public final class GroupAdmin {
                                         .toCompletableFuture())
                                 .toList()))
                         .thenApply(views -> views.stream().anyMatch(Optional::isPresent)
-                                && views.stream().flatMap(Optional::stream).allMatch(view -> view.leader() == 0)));
+                                && views.stream()
+                                        .flatMap(Optional::stream)
+                                        .allMatch(view -> view.leader() == 0 || !view.quorum())));
     }
 
     private static <T> CompletionStage<List<T>> all(List<CompletableFuture<T>> answers) {

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,32 @@ class MovedReplicasTest {
         await(() -> admin.leaderless(answer), List.of(CountingMachine.REPLICATED.name())::equals);
         nodes.get("b").coordination.run(CountingMachine.REPLICATED);
         await(() -> admin.leaderless(answer), List::isEmpty);
+    }
+
+    @Test
+    void aNodeSaysThatItHasLostALogOnlyUntilItHasJoinedAgain() throws IOException {
+        await(start(NAMES).admin()::status, MovedReplicasTest::allVote);
+        stop("c");
+        Files.move(folder.resolve("c/groups/counter"), folder.resolve("lost"));
+        startNodes(List.of("c"));
+        CompletableFuture<String> lost = new CompletableFuture<>();
+        CompletableFuture<String> over = new CompletableFuture<>();
+        Coordination node = nodes.get("c").coordination;
+        node.listen(
+                event -> {
+                    if (event instanceof CoordinationEvent.Waiting waits
+                            && waits.why().contains("counter")) {
+                        lost.complete(waits.why());
+                    } else if (event instanceof CoordinationEvent.Waiting waits && lost.isDone()) {
+                        over.complete(waits.why());
+                    }
+                },
+                Runnable::run);
+
+        node.run(CountingMachine.REPLICATED);
+
+        assertThat(get(lost)).contains("cannot use its log");
+        assertThat(get(over)).isEmpty();
     }
 
     /** A replica that replaces a lost log has another id than its node's replica of the store. */

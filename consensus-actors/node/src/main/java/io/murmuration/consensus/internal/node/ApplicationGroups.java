@@ -83,6 +83,9 @@ final class ApplicationGroups {
     /** The groups whose log another thread uses. */
     private final Set<String> open = new TreeSet<>();
 
+    /** The groups whose log was set aside, and whose next replica has had no leader yet. */
+    private final Set<String> rejoining = new TreeSet<>();
+
     /** By the ids of the logs of an earlier process: whether another node has called for one. */
     private final Map<Long, Boolean> called = new TreeMap<>();
 
@@ -251,17 +254,20 @@ final class ApplicationGroups {
             GroupBootstrap first = hasParking ? new GroupBootstrap(0, true) : founding;
             return new ReplicaHost.Opened(name, replicated, logs.host(name, cluster, self, first), begins);
         } catch (DamagedLogException damaged) {
-            String why = setAside(name, String.valueOf(damaged.getMessage()));
-            actor.execute(() -> publish.accept(new CoordinationEvent.Waiting(why)));
+            setAside(name, String.valueOf(damaged.getMessage()));
             SegmentedLog another = logs.makeAnother(name, cluster);
             return new ReplicaHost.Opened(name, replicated, another, true);
         }
     }
 
-    String setAside(String group, String reason) {
+    /** Sets a log aside, and says so until the next replica has a leader; on any thread. */
+    void setAside(String group, String reason) {
         String why = logs.setAside(group, reason);
         LOG.error("log set aside: group={} reason={}", group, why);
-        return why;
+        actor.execute(() -> {
+            rejoining.add(group);
+            publish.accept(new CoordinationEvent.Waiting(why));
+        });
     }
 
     private void onOpened(Replicated<?, ?> replicated, GroupBootstrap founding, ReplicaHost.Opened opened, long term) {
@@ -294,6 +300,9 @@ final class ApplicationGroups {
                         .whenCompleteAsync(
                                 (found, failure) -> leaderless(each, term, Math.max(0, looks), found), actor);
                 return;
+            }
+            if (rejoining.remove(each.name) && rejoining.isEmpty()) {
+                publish.accept(new CoordinationEvent.Waiting(""));
             }
             if (looks >= 0) {
                 ReplicaSet voters = each.configuration.voters();

@@ -587,7 +587,7 @@ final class ReplicaHost {
             context.stop(gone.autopilot);
         }
         if (gone != null && gone.replicated != null && !gone.outdated.isEmpty() && whenStopped == null) {
-            publish.accept(new CoordinationEvent.Waiting(groups.setAside(gone.name, gone.outdated)));
+            groups.setAside(gone.name, gone.outdated);
             node().tell(new CoordinationActor.Host(gone.replicated));
         }
         endIfEmpty();
