@@ -322,6 +322,10 @@ public final class Copies {
                 .toList();
     }
 
+    boolean isConstant(Object value) {
+        return isConstant(value, shapeOf(value.getClass()));
+    }
+
     private static boolean isConstant(Object value, Shape shape) {
         for (AnnotatedField each : shape.constants()) {
             if (each.getValue(null) == value) {

@@ -4,19 +4,24 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
@@ -24,7 +29,6 @@ import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
@@ -35,15 +39,19 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +66,8 @@ final class StateReader {
     private final KeepingUnknown classes = new KeepingUnknown();
     private final JsonMapper mapper = JsonPayloads.builder()
             .annotationIntrospector(classes)
+            // A deserializer that reads its value through the parser's codec would fail.
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .addModules(JsonPayloads.modules())
             .addModule(new SimpleModule("NotingUnknown").setDeserializerModifier(new ReportingUnknown()))
             .addHandler(new NotingUnknown())
@@ -168,12 +178,26 @@ final class StateReader {
             return info;
         }
 
-        /** Jackson would read an ignored component of a record, so it gets another name instead. */
+        /** A creator would take a field that is not written again, so it gets another name. */
         @Override
         public @Nullable PropertyName findNameForDeserialization(Annotated annotated) {
-            return annotated instanceof AnnotatedParameter parameter && isIgnoredComponent(parameter)
+            PropertyName name = super.findNameForDeserialization(annotated);
+            return annotated instanceof AnnotatedParameter parameter && isNotStored(parameter, name)
                     ? PropertyName.construct("ignored " + parameter.getIndex())
-                    : super.findNameForDeserialization(annotated);
+                    : name;
+        }
+
+        private static boolean isNotStored(AnnotatedParameter parameter, @Nullable PropertyName named) {
+            boolean hasName = named != null && named.hasSimpleName();
+            Executable creator = (Executable) parameter.getMember();
+            // The only parameter may stand for the whole object.
+            return isIgnoredComponent(parameter)
+                    || ((hasName || creator.getParameterCount() > 1)
+                            && notStoredOf(parameter.getDeclaringClass())
+                                    .contains(
+                                            named != null && hasName
+                                                    ? named.getSimpleName()
+                                                    : creator.getParameters()[parameter.getIndex()].getName()));
         }
 
         @Override
@@ -287,17 +311,116 @@ final class StateReader {
             return reader instanceof BuilderBasedDeserializer ? new Built(reader) : reader;
         }
 
-        /** Another release may store a field that has {@code @JsonIgnore} in this one. */
+        /** Another release may store a field that this one leaves out. */
         private static JsonDeserializer<?> withIgnored(
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBase usual) {
-            Set<String> skipped = new HashSet<>(bean.getIgnoredPropertyNames());
-            boolean hasSuch = false;
-            for (AnnotatedField each : bean.getClassInfo().fields()) {
-                hasSuch |= each.hasAnnotation(JsonIgnore.class) && skipped.remove(each.getName());
+            Set<String> written =
+                    usual instanceof BuilderBasedDeserializer ? Set.of() : JsonPayloads.writtenOf(bean.getBeanClass());
+            if (notStoredOf(bean.getBeanClass()).isEmpty() && written.containsAll(bean.getIgnoredPropertyNames())) {
+                return usual;
             }
+            Set<String> skipped = new HashSet<>(bean.getIgnoredPropertyNames());
+            skipped.retainAll(written);
             skipped.addAll(config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo())
                     .findIgnoredForDeserialization());
-            return hasSuch ? usual.withByNameInclusion(skipped, null) : usual;
+            return usual.withByNameInclusion(skipped, null);
+        }
+
+        @Override
+        public BeanDeserializerBuilder updateBuilder(
+                DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
+            if (reader.getBuildMethod() != null) {
+                notStoredOf(reader.getBuildMethod().getRawReturnType())
+                        .forEach(name -> reader.removeProperty(PropertyName.construct(name)));
+            }
+            ValueInstantiator creator = reader.getValueInstantiator();
+            if (creator != null && creator.canCreateUsingDelegate()) {
+                reader.setValueInstantiator(new Delegated(creator));
+            }
+            return reader;
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyCollectionDeserializer(
+                DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> usual) {
+            return type.isTypeOrSubTypeOf(Set.class) ? new Merging(usual) : usual;
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyEnumDeserializer(
+                DeserializationConfig config, JavaType type, BeanDescription bean, JsonDeserializer<?> usual) {
+            return OwnFormats.ofEnum(bean, usual);
+        }
+
+        @Override
+        public KeyDeserializer modifyKeyDeserializer(
+                DeserializationConfig config, JavaType type, KeyDeserializer usual) {
+            return type.isEnumType() ? OwnFormats.ofEnumKey(config.introspect(type), usual) : usual;
+        }
+    }
+
+    /** Returns the fields of a class that its JSON leaves out. */
+    private static Set<String> notStoredOf(Class<?> type) {
+        Set<String> names = Copies.fieldsOf(type)
+                .filter(each -> !Libraries.isOfJdk(each.getDeclaringClass()))
+                .filter(each -> Modifier.isTransient(each.getModifiers())
+                        || each.isAnnotationPresent(JsonIgnore.class)
+                        || each.getType().isAnnotationPresent(JsonIgnoreType.class))
+                .map(each -> each.getName())
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!names.isEmpty()) {
+            names.removeIf(name -> JsonPayloads.writtenOf(type).contains(name) && !hasIgnoredType(type, name));
+        }
+        return names;
+    }
+
+    private static boolean hasIgnoredType(Class<?> type, String name) {
+        return Copies.fieldsOf(type)
+                .anyMatch(each ->
+                        each.getName().equals(name) && each.getType().isAnnotationPresent(JsonIgnoreType.class));
+    }
+
+    /** Gives an object the unknown fields of the one that its creator gets. */
+    private static final class Delegated extends ValueInstantiator.Delegating {
+
+        private static final long serialVersionUID = 1;
+
+        Delegated(ValueInstantiator creator) {
+            super(creator);
+        }
+
+        @Override
+        public Object createUsingDelegate(DeserializationContext context, Object delegate) throws IOException {
+            Object created = super.createUsingDelegate(context, delegate);
+            if (created != null) {
+                UNKNOWN.get().move(delegate, created);
+            }
+            return created;
+        }
+    }
+
+    /** Notes elements of a set that are equal only without their unknown fields. */
+    private static final class Merging extends DelegatingDeserializer {
+
+        private static final long serialVersionUID = 1;
+
+        Merging(JsonDeserializer<?> set) {
+            super(set);
+        }
+
+        @Override
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> set) {
+            return new Merging(set);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            JsonStreamContext array = json.isExpectedStartArrayToken() ? json.getParsingContext() : null;
+            Object read = super.deserialize(json, context);
+            if (array != null && read instanceof Set<?> set && set.size() < array.getEntryCount()) {
+                UNKNOWN.get().hasMerged = true;
+            }
+            return read;
         }
     }
 

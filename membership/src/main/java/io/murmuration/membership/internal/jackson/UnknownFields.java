@@ -2,31 +2,25 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Place;
 import io.murmuration.security.text.ShownText;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a stored state that its classes do not have. Each belongs to the object that was
- * read with it, wherever the application moves that. An object that replaces another of its class,
- * in a field or under a key of a map, inherits them. In doubt, the next state is refused.
+ * read with it, wherever the application moves that. Only the next state itself inherits any: of
+ * another new object, nothing shows whose successor it is. In doubt, the next state is refused.
  */
 final class UnknownFields {
 
@@ -55,28 +49,29 @@ final class UnknownFields {
         }
     };
 
-    private static final ClassValue<List<AnnotatedField>> PARTS = new ClassValue<>() {
-        @Override
-        protected List<AnnotatedField> computeValue(Class<?> type) {
-            return Copies.fieldsOf(type)
-                    .filter(each -> !each.getType().isPrimitive() && !Modifier.isTransient(each.getModifiers()))
-                    .filter(each -> !Libraries.isOfJdk(each.getDeclaringClass()) && each.trySetAccessible())
-                    .map(each -> new AnnotatedField(null, each, null))
-                    .toList();
-        }
-    };
-
     private final IdentityHashMap<Object, List<Field>> byObject = new IdentityHashMap<>(2);
 
     /** Those of the builders that have not built their objects yet. */
     final List<Field> ofBuilders = new ArrayList<>(0);
 
+    /** Whether a set has taken two stored elements for one. */
+    boolean hasMerged;
+
+    private @Nullable Object root;
     private List<Place> stored = List.of();
 
     void add(Object owner, Field field) {
         if (!REMOVED.get(owner instanceof Class<?> type ? type : owner.getClass())
                 .contains(field.name())) {
             byObject.computeIfAbsent(owner, first -> new ArrayList<>()).add(field);
+        }
+    }
+
+    /** Gives an object the fields of the one from which its creator has made it. */
+    void move(Object from, Object to) {
+        List<Field> fields = byObject.remove(from);
+        if (fields != null) {
+            fields.forEach(field -> add(to, field));
         }
     }
 
@@ -99,6 +94,7 @@ final class UnknownFields {
 
     /** Notes where the objects are, before the application changes them. */
     void locate(Object state) {
+        root = state;
         try {
             stored = WrittenObjects.placesIn(state);
         } catch (IOException unwritable) {
@@ -112,104 +108,66 @@ final class UnknownFields {
      * @throws IllegalStateException if it cannot tell where one of them belongs
      */
     byte[] keepIn(Object next) throws IOException {
-        IdentityHashMap<Object, Place> before = new IdentityHashMap<>();
-        for (Place each : stored) {
-            if (each.value != null && before.put(each.value, each) != null && byObject.containsKey(each.value)) {
-                // A creator has returned one object for several.
-                throw notWhole(fieldsOf(each).get(0).name());
-            }
-        }
+        IdentityHashMap<Object, List<Place>> before = byValue(stored);
         List<Place> places = WrittenObjects.placesIn(next);
-        Map<Place, Place> origins = new HashMap<>();
-        Set<Object> present = Collections.newSetFromMap(new IdentityHashMap<>());
+        IdentityHashMap<Object, List<Place>> after = byValue(places);
+        boolean inherits = root != null
+                && root.getClass() == next.getClass()
+                && (isRoot(next) || !before.containsKey(next))
+                && places.stream().limit(1).anyMatch(first -> first.isRoot);
         Set<Class<?>> created = new HashSet<>();
         for (Place each : places) {
-            Place origin = before.containsKey(each.value) ? before.get(each.value) : replacedBy(each, origins);
-            present.add(each.value);
-            if (origin != null) {
-                origins.put(each, origin);
-            } else if (each.value != null) {
+            if (each.value != null && !before.containsKey(each.value) && !(inherits && each.isRoot)) {
                 created.addAll(KINDS.get(each.value.getClass()));
             }
         }
         byObject.forEach((owner, fields) -> {
-            // A constructor has copied it, or a new object may be its changed form.
-            boolean mayBeChanged = !present.contains(owner)
-                    && neededBy(before.get(owner)).findAny().isPresent()
-                    && !Collections.disjoint(KINDS.get(owner.getClass()), created);
-            if (!before.containsKey(owner) || mayBeChanged) {
+            boolean isSafe = isRoot(owner)
+                    ? inherits || (before.containsKey(owner) && !mayBeAmong(created, owner))
+                    : isKept(
+                            owner,
+                            before.getOrDefault(owner, List.of()),
+                            after.getOrDefault(owner, List.of()),
+                            created);
+            // A record reads a missing field as null. Another class may have a default.
+            boolean isEmpty = owner instanceof Record && fields.stream().allMatch(Field::isNull);
+            if (hasMerged || !(isSafe || isEmpty)) {
                 throw notWhole(fields.get(0).name());
             }
         });
-        requireNoCopies(places, before, origins);
-        return WrittenObjects.write(
-                next, places.stream().map(each -> fieldsOf(origins.get(each))).toList());
+        List<List<Field>> added = places.stream()
+                .map(each -> byObject.getOrDefault(inherits && each.isRoot ? root : each.value, List.of()))
+                .toList();
+        return WrittenObjects.write(next, added);
     }
 
-    /**
-     * A new object that has the very value of a stored one of its kind may be its changed copy. It
-     * must then get the fields of that one.
-     */
-    private void requireNoCopies(List<Place> places, IdentityHashMap<Object, Place> before, Map<Place, Place> origins) {
-        IdentityHashMap<Object, Place> sources = new IdentityHashMap<>();
-        stored.forEach(each -> partsOf(each, before).forEach(part -> sources.put(part, each)));
+    @SuppressWarnings("ReferenceEquality") // An equal object has fields of its own.
+    private boolean isRoot(Object owner) {
+        return owner == root;
+    }
+
+    /** Returns whether the fields of an object within the state stay, or go with it on purpose. */
+    private static boolean isKept(Object owner, List<Place> before, List<Place> after, Set<Class<?>> created) {
+        if (before.size() != 1 || JsonPayloads.isConstant(owner)) {
+            // A constructor has copied it, or a creator returns one object for several.
+            return false;
+        }
+        // If it has gone or moved, a new object may be its changed form.
+        return after.stream().anyMatch(before.get(0)::hasSamePath) || !mayBeAmong(created, owner);
+    }
+
+    private static boolean mayBeAmong(Set<Class<?>> created, Object owner) {
+        return !Collections.disjoint(KINDS.get(owner.getClass()), created);
+    }
+
+    private static IdentityHashMap<Object, List<Place>> byValue(List<Place> places) {
+        IdentityHashMap<Object, List<Place>> byValue = new IdentityHashMap<>();
         for (Place each : places) {
-            if (each.value == null || before.containsKey(each.value)) {
-                continue;
+            if (each.value != null) {
+                byValue.computeIfAbsent(each.value, first -> new ArrayList<>(1)).add(each);
             }
-            Place origin = origins.get(each);
-            List<Class<?>> kinds = KINDS.get(each.value.getClass());
-            partsOf(each, before)
-                    .map(sources::get)
-                    .filter(source -> source != null && !source.equals(origin))
-                    .filter(source -> !Collections.disjoint(KINDS.get(classOf(source.value)), kinds))
-                    .flatMap(source -> Stream.concat(neededBy(source), neededBy(origin)))
-                    .findFirst()
-                    .ifPresent(field -> {
-                        throw notWhole(field.name());
-                    });
         }
-    }
-
-    /** Returns the values that are created anew at each read, so that no constant is among them. */
-    private static Stream<Object> partsOf(Place place, IdentityHashMap<Object, Place> before) {
-        Object owner = place.value;
-        return owner == null
-                ? Stream.empty()
-                : PARTS.get(owner.getClass()).stream()
-                        .map(field -> field.getValue(owner))
-                        .filter(part -> (part instanceof String text && !text.isEmpty())
-                                || (part instanceof Collection<?> elements && !elements.isEmpty())
-                                || part instanceof UUID
-                                || before.containsKey(part));
-    }
-
-    /** A record reads a missing field as null. Another class may have a default. */
-    private Stream<Field> neededBy(@Nullable Place place) {
-        boolean isRecord = place != null && place.value instanceof Record;
-        return fieldsOf(place).stream().filter(field -> !(isRecord && field.isNull()));
-    }
-
-    private List<Field> fieldsOf(@Nullable Place place) {
-        return place == null ? List.of() : byObject.getOrDefault(place.value, List.of());
-    }
-
-    /** Returns the object of the same class that was at this place. An element replaces none. */
-    private @Nullable Place replacedBy(Place place, Map<Place, Place> origins) {
-        Place owner = origins.get(place.owner);
-        Place former = owner == null ? null : owner.fields.get(place.name);
-        if (place.isRoot) {
-            former = stored.stream()
-                    .limit(1)
-                    .filter(each -> each.isRoot)
-                    .findAny()
-                    .orElse(null);
-        }
-        return former != null && classOf(former.value) == classOf(place.value) ? former : null;
-    }
-
-    private static Class<?> classOf(@Nullable Object value) {
-        return value == null ? Void.class : value instanceof Map ? Map.class : value.getClass();
+        return byValue;
     }
 
     private static Stream<Class<?>> supertypes(Class<?> type) {

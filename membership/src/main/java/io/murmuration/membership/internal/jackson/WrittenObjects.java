@@ -13,9 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Notes which Java object each object of the JSON stands for, and can add fields to them. */
@@ -51,11 +50,10 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         final int index;
         final boolean isRoot;
 
-        /** The object that has it as a field, or the map; null for an element. */
-        final @Nullable Place owner;
+        /** The nearest object around it, and the field of that in which it is. */
+        private final @Nullable Place owner;
 
-        final @Nullable String name;
-        final Map<String, Place> fields = new HashMap<>();
+        private final @Nullable String name;
 
         /** Null if its serializer does not tell. */
         @Nullable
@@ -64,8 +62,20 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         Place(int index, JsonStreamContext around, @Nullable Place open) {
             this.index = index;
             isRoot = around.inRoot();
-            owner = around.inObject() ? open : null;
-            name = around.getCurrentName();
+            owner = open;
+            JsonStreamContext field = around;
+            while (field.inArray()) {
+                field = field.getParent();
+            }
+            name = field.getCurrentName();
+        }
+
+        /** The position in a list does not count. */
+        boolean hasSamePath(Place other) {
+            return Objects.equals(name, other.name)
+                    && (owner == null || other.owner == null
+                            ? owner == null && other.owner == null
+                            : owner.hasSamePath(other.owner));
         }
     }
 
@@ -99,9 +109,6 @@ final class WrittenObjects extends JsonGeneratorDelegate {
 
     private void begin() {
         Place place = new Place(places.size(), getOutputContext(), open.peek());
-        if (place.owner != null && place.name != null) {
-            place.owner.fields.put(place.name, place);
-        }
         places.add(place);
         open.push(place);
     }

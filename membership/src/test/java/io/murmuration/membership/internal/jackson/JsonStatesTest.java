@@ -12,6 +12,7 @@ import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -70,8 +71,8 @@ class JsonStatesTest {
     @Test
     void fieldsThatAReleaseDoesNotKnowStayWhereTheyAre() {
         assertThat(save(Cart.class, NEWER, cart -> cart)).isEqualTo(NEWER);
-        assertThat(save(Cart.class, NEWER, cart -> new Cart("bob", new Address("Oslo"), cart.lines(), cart.gifts())))
-                .isEqualTo(NEWER.replace("ann", "bob").replace("Rome", "Oslo"));
+        assertThat(save(Cart.class, NEWER, cart -> new Cart("bob", cart.address(), cart.lines(), cart.gifts())))
+                .isEqualTo(NEWER.replace("ann", "bob"));
     }
 
     @Test
@@ -88,32 +89,65 @@ class JsonStatesTest {
                 .hasMessageContaining("'price'");
     }
 
+    record Desk(Line current, List<Line> others) {}
+
     @Test
-    void norIsAChangedCopyBesideItsOriginal() {
-        assertThatThrownBy(() -> withLines(
-                        lines -> List.of(lines.get(0), new Line(lines.get(0).item(), 2))))
-                .hasMessageContaining("'price'");
-        assertThat(withLines(
-                        lines -> List.of(lines.get(0), new Line(lines.get(1).item(), 3))))
-                .contains("'price':1.10},{'item':'ink','count':3}]");
+    void norIsANewObjectInThePlaceOfOneThatHasGoneOrMoved() {
+        String stored = "{'current':{'item':'pen','count':1,'for':'ann'},'others':[]}";
+        Line next = new Line("ink", 1);
+
+        assertThatThrownBy(() -> save(Desk.class, stored, was -> new Desk(next, List.of())))
+                .hasMessageContaining("'for'");
+        assertThatThrownBy(() -> save(Desk.class, stored, was -> new Desk(next, List.of(was.current()))))
+                .hasMessageContaining("'for'");
+        assertThat(save(Desk.class, stored, was -> new Desk(was.current(), List.of(next))))
+                .isEqualTo(stored.replace("[]", "[{'item':'ink','count':1}]"));
     }
 
-    record Desk(Line current, List<Line> next) {}
+    record Balance(int cents) {
+
+        static final Balance ZERO = new Balance(0);
+
+        @JsonCreator
+        static Balance of(@JsonProperty("cents") int cents) {
+            return cents == 0 ? ZERO : new Balance(cents);
+        }
+    }
+
+    record Balances(Balance first, Balance second) {}
 
     @Test
-    void aChangedCopyInheritsNothingFromAnotherObjectWhosePlaceItTakes() {
-        String stored = "{'current':{'item':'pen','count':1,'for':'ann'},'next':[{'item':'ink','count':1}]}";
+    void aConstantGivesItsFieldsToNoOtherObject() {
+        String stored = "{'first':{'cents':0,'in':'USD'},'second':{'cents':5,'in':'EUR'}}";
 
-        assertThatThrownBy(() -> save(
-                        Desk.class,
-                        stored,
-                        was -> new Desk(new Line(was.next().get(0).item(), 2), List.of())))
-                .hasMessageContaining("'for'");
-        assertThat(save(
-                        Desk.class,
-                        stored,
-                        was -> new Desk(new Line(was.current().item(), 2), was.next())))
-                .contains("'count':2,'for':'ann'");
+        assertThatThrownBy(() -> save(Balances.class, stored, was -> new Balances(was.first(), Balance.ZERO)))
+                .hasMessageContaining("'in'");
+    }
+
+    record Distinct(Set<Price> all) {}
+
+    @Test
+    void elementsOfASetThatDifferOnlyInSuchAFieldAreNotSavedAsOne() {
+        assertThatThrownBy(() -> save(Distinct.class, "{'all':[{'cents':1,'in':'EUR'},{'cents':1}]}", was -> was))
+                .hasMessageContaining("'in'");
+    }
+
+    static final class Generated {
+        final int cents;
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Generated(Price json) {
+            cents = json.cents();
+        }
+    }
+
+    record AllGenerated(List<Generated> all) {}
+
+    @Test
+    void anObjectThatIsCreatedFromAnotherKeepsThoseOfThat() {
+        String stored = "{'all':[{'cents':1,'in':'EUR'}]}";
+
+        assertThat(save(AllGenerated.class, stored, was -> was)).isEqualTo(stored);
     }
 
     record Parcels(List<Line> open, Map<String, Line> shipped) {}
@@ -236,6 +270,78 @@ class JsonStatesTest {
         assertThat(save(Derived.class, stored, was -> was)).isEqualTo(stored);
         assertThat(save(Secret.class, stored, was -> was)).isEqualTo(stored);
         assertThat(save(Secret.class, "{'count':1}", was -> new Secret(2, 5))).isEqualTo("{'count':2}");
+    }
+
+    static final class Constructed {
+        final int count;
+        final transient int total;
+
+        @JsonCreator
+        Constructed(@JsonProperty("count") int count, @JsonProperty("total") int total) {
+            this.count = count;
+            this.total = total;
+        }
+    }
+
+    @JsonDeserialize(builder = Assembled.Builder.class)
+    static final class Assembled {
+        int count;
+        transient int total;
+
+        @JsonPOJOBuilder
+        static final class Builder {
+            private final Assembled built = new Assembled();
+
+            Builder withCount(int count) {
+                built.count = count;
+                return this;
+            }
+
+            Builder withTotal(int total) {
+                built.total = total;
+                return this;
+            }
+
+            @JsonIgnore
+            Builder withLabel(String label) {
+                return this;
+            }
+
+            public Assembled build() {
+                return built;
+            }
+        }
+    }
+
+    @Test
+    void alsoIfItsConstructorOrBuilderWouldTakeIt() {
+        String stored = "{'count':1,'total':80,'label':'x'}";
+
+        assertThat(save(Constructed.class, stored, was -> was)).isEqualTo(stored);
+        assertThat(save(Assembled.class, stored, was -> was)).isEqualTo(stored);
+    }
+
+    enum Status {
+        OPEN,
+        UNKNOWN;
+
+        @JsonCreator
+        static Status of(String text) {
+            return text.equals("OPEN") ? OPEN : UNKNOWN;
+        }
+    }
+
+    record Statuses(Status last, Map<Status, Integer> counts) {}
+
+    @Test
+    void theCreatorOfAnEnumReplacesNoNewerConstant() {
+        String stored = "{'last':'OPEN','counts':{'UNKNOWN':1}}";
+
+        assertThat(save(Statuses.class, stored, was -> was)).isEqualTo(stored);
+        for (String known : List.of("OPEN", "UNKNOWN")) {
+            assertThatThrownBy(() -> save(Statuses.class, stored.replace(known, "PAID"), was -> was))
+                    .isInstanceOf(UnreadablePayloadException.class);
+        }
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Other.class)
@@ -385,7 +491,7 @@ class JsonStatesTest {
     static final class CentsReader extends JsonDeserializer<Cents> {
         @Override
         public Cents deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            return new Cents(json.getIntValue());
+            return new Cents(json.readValueAs(Integer.class));
         }
     }
 
