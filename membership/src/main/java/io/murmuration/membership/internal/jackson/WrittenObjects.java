@@ -72,10 +72,10 @@ final class WrittenObjects extends JsonGeneratorDelegate {
 
         /** The position in a list does not count. */
         boolean hasSamePath(Place other) {
-            return Objects.equals(name, other.name)
-                    && (owner == null || other.owner == null
-                            ? owner == null && other.owner == null
-                            : owner.hasSamePath(other.owner));
+            if (owner == null || other.owner == null) {
+                return owner == null && other.owner == null;
+            }
+            return Objects.equals(name, other.name) && owner.hasSamePath(other.owner);
         }
     }
 
