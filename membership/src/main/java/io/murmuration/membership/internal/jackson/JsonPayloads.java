@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -164,10 +163,6 @@ public final class JsonPayloads<T> {
 
     static void write(Object value, JsonGenerator to) throws IOException {
         MAPPER.writeValue(to, value);
-    }
-
-    static JsonNode treeOf(Object value) {
-        return MAPPER.valueToTree(value);
     }
 
     static boolean isConstant(Object value) {

@@ -1,13 +1,10 @@
 package io.murmuration.membership.internal.jackson;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
@@ -20,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the parts of a state that read their JSON themselves. Nothing else would show that they
- * drop a field or a constant of another release.
+ * Refuses the parts of a state that pick their fields from the JSON themselves. Nothing would show
+ * that they drop a field of another release.
  */
 final class OwnFormats {
 
@@ -63,37 +60,6 @@ final class OwnFormats {
         }
     }
 
-    /** The creator of an enum may return a default, which would replace a newer constant. */
-    static JsonDeserializer<?> ofEnum(BeanDescription type, JsonDeserializer<?> usual) {
-        return hasCreator(type) ? new OfConstants(usual) : usual;
-    }
-
-    /** Does the same for the keys of a map. */
-    static KeyDeserializer ofEnumKey(BeanDescription type, KeyDeserializer usual) {
-        if (!hasCreator(type)) {
-            return usual;
-        }
-        return new KeyDeserializer() {
-            @Override
-            public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-                Object constant = usual.deserializeKey(key, context);
-                if (constant == null
-                        || !JsonPayloads.treeOf(Map.of(constant, 0)).has(key)) {
-                    throw unknownConstant(type.getBeanClass());
-                }
-                return constant;
-            }
-        };
-    }
-
-    private static boolean hasCreator(BeanDescription type) {
-        return type.getFactoryMethods().stream().anyMatch(each -> each.hasAnnotation(JsonCreator.class));
-    }
-
-    private static IllegalArgumentException unknownConstant(Class<?> type) {
-        return new IllegalArgumentException("no constant of " + type.getName() + " is written as the stored one");
-    }
-
     static IllegalArgumentException refused(String what) {
         return new IllegalArgumentException(
                 "a state cannot have " + what + ", which would lose the fields of other releases: use plain fields");
@@ -105,32 +71,6 @@ final class OwnFormats {
                 || JsonNode.class.isAssignableFrom(type)
                 || Iterable.class.isAssignableFrom(type)
                 || (type.isArray() && type != byte[].class && type != char[].class);
-    }
-
-    private static final class OfConstants extends DelegatingDeserializer {
-
-        private static final long serialVersionUID = 1;
-
-        OfConstants(JsonDeserializer<?> creator) {
-            super(creator);
-        }
-
-        @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> creator) {
-            return new OfConstants(creator);
-        }
-
-        @Override
-        public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            String stored = json.currentToken().isScalarValue() ? json.getText() : null;
-            Object constant = super.deserialize(json, context);
-            if (stored != null
-                    && (constant == null
-                            || !JsonPayloads.treeOf(constant).asText().equals(stored))) {
-                throw unknownConstant(handledType());
-            }
-            return constant;
-        }
     }
 
     private static final class OfScalars extends DelegatingDeserializer {

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
@@ -25,6 +26,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
@@ -43,7 +45,6 @@ import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import java.io.IOException;
-import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -178,26 +179,12 @@ final class StateReader {
             return info;
         }
 
-        /** A creator would take a field that is not written again, so it gets another name. */
+        /** Jackson would read an ignored component of a record, so it gets another name instead. */
         @Override
         public @Nullable PropertyName findNameForDeserialization(Annotated annotated) {
-            PropertyName name = super.findNameForDeserialization(annotated);
-            return annotated instanceof AnnotatedParameter parameter && isNotStored(parameter, name)
+            return annotated instanceof AnnotatedParameter parameter && isIgnoredComponent(parameter)
                     ? PropertyName.construct("ignored " + parameter.getIndex())
-                    : name;
-        }
-
-        private static boolean isNotStored(AnnotatedParameter parameter, @Nullable PropertyName named) {
-            boolean hasName = named != null && named.hasSimpleName();
-            Executable creator = (Executable) parameter.getMember();
-            // The only parameter may stand for the whole object.
-            return isIgnoredComponent(parameter)
-                    || ((hasName || creator.getParameterCount() > 1)
-                            && notStoredOf(parameter.getDeclaringClass())
-                                    .contains(
-                                            named != null && hasName
-                                                    ? named.getSimpleName()
-                                                    : creator.getParameters()[parameter.getIndex()].getName()));
+                    : super.findNameForDeserialization(annotated);
         }
 
         @Override
@@ -329,13 +316,12 @@ final class StateReader {
         @Override
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
-            if (reader.getBuildMethod() != null) {
-                notStoredOf(reader.getBuildMethod().getRawReturnType())
-                        .forEach(name -> reader.removeProperty(PropertyName.construct(name)));
-            }
+            AnnotatedMethod build = reader.getBuildMethod();
+            Set<String> notStored = notStoredOf(build == null ? bean.getBeanClass() : build.getRawReturnType());
+            notStored.forEach(name -> reader.removeProperty(PropertyName.construct(name)));
             ValueInstantiator creator = reader.getValueInstantiator();
-            if (creator != null && creator.canCreateUsingDelegate()) {
-                reader.setValueInstantiator(new Delegated(creator));
+            if (creator != null && (creator.canCreateUsingDelegate() || !notStored.isEmpty())) {
+                reader.setValueInstantiator(new Creating(creator, notStored));
             }
             return reader;
         }
@@ -349,13 +335,13 @@ final class StateReader {
         @Override
         public JsonDeserializer<?> modifyEnumDeserializer(
                 DeserializationConfig config, JavaType type, BeanDescription bean, JsonDeserializer<?> usual) {
-            return OwnFormats.ofEnum(bean, usual);
+            return EnumDefaults.refusedIn(bean, usual);
         }
 
         @Override
         public KeyDeserializer modifyKeyDeserializer(
                 DeserializationConfig config, JavaType type, KeyDeserializer usual) {
-            return type.isEnumType() ? OwnFormats.ofEnumKey(config.introspect(type), usual) : usual;
+            return type.isEnumType() ? EnumDefaults.refusedIn(config.introspect(type), usual) : usual;
         }
     }
 
@@ -380,20 +366,41 @@ final class StateReader {
                         each.getName().equals(name) && each.getType().isAnnotationPresent(JsonIgnoreType.class));
     }
 
-    /** Gives an object the unknown fields of the one that its creator gets. */
-    private static final class Delegated extends ValueInstantiator.Delegating {
+    /** Keeps a creator from using up a field that would not be written again. */
+    private static final class Creating extends ValueInstantiator.Delegating {
 
         private static final long serialVersionUID = 1;
 
-        Delegated(ValueInstantiator creator) {
+        private final Set<String> notStored;
+
+        Creating(ValueInstantiator creator, Set<String> notStored) {
             super(creator);
+            this.notStored = notStored;
+        }
+
+        @Override
+        public ValueInstantiator createContextual(DeserializationContext context, BeanDescription bean)
+                throws JsonMappingException {
+            return new Creating(delegate().createContextual(context, bean), notStored);
+        }
+
+        @Override
+        public SettableBeanProperty @Nullable [] getFromObjectArguments(DeserializationConfig config) {
+            SettableBeanProperty[] parameters = super.getFromObjectArguments(config);
+            return parameters == null || notStored.isEmpty()
+                    ? parameters
+                    : Stream.of(parameters)
+                            .map(each -> notStored.contains(each.getName())
+                                    ? each.withSimpleName("ignored " + each.getCreatorIndex())
+                                    : each)
+                            .toArray(SettableBeanProperty[]::new);
         }
 
         @Override
         public Object createUsingDelegate(DeserializationContext context, Object delegate) throws IOException {
             Object created = super.createUsingDelegate(context, delegate);
             if (created != null) {
-                UNKNOWN.get().move(delegate, created);
+                UNKNOWN.get().created(delegate, created);
             }
             return created;
         }
@@ -415,8 +422,19 @@ final class StateReader {
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            JsonStreamContext array = json.isExpectedStartArrayToken() ? json.getParsingContext() : null;
-            Object read = super.deserialize(json, context);
+            return counted(arrayAt(json), super.deserialize(json, context));
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context, Object into) throws IOException {
+            return counted(arrayAt(json), super.deserialize(json, context, into));
+        }
+
+        private static @Nullable JsonStreamContext arrayAt(JsonParser json) {
+            return json.isExpectedStartArrayToken() ? json.getParsingContext() : null;
+        }
+
+        private static Object counted(@Nullable JsonStreamContext array, Object read) {
             if (array != null && read instanceof Set<?> set && set.size() < array.getEntryCount()) {
                 UNKNOWN.get().hasMerged = true;
             }

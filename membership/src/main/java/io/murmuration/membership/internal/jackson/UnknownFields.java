@@ -26,6 +26,8 @@ final class UnknownFields {
 
     static final String OBJECT_ID = "@id";
 
+    private record Creation(Object from, Object to) {}
+
     /** The names that a class or one of its supertypes gives up. Jackson reads only the nearest. */
     private static final ClassValue<List<String>> REMOVED = new ClassValue<>() {
         @Override
@@ -57,6 +59,7 @@ final class UnknownFields {
     /** Whether a set has taken two stored elements for one. */
     boolean hasMerged;
 
+    private final List<Creation> creations = new ArrayList<>(0);
     private @Nullable Object root;
     private List<Place> stored = List.of();
 
@@ -67,11 +70,10 @@ final class UnknownFields {
         }
     }
 
-    /** Gives an object the fields of the one from which its creator has made it. */
-    void move(Object from, Object to) {
-        List<Field> fields = byObject.remove(from);
-        if (fields != null) {
-            fields.forEach(field -> add(to, field));
+    /** Notes that a creator has made one object from another. */
+    void created(Object from, Object to) {
+        if (!byObject.isEmpty()) {
+            creations.add(new Creation(from, to));
         }
     }
 
@@ -100,6 +102,13 @@ final class UnknownFields {
         } catch (IOException unwritable) {
             // Then none is found, and no next state is written.
         }
+        IdentityHashMap<Object, List<Place>> written = byValue(stored);
+        for (Creation each : creations) {
+            // A wrapper is written as the object that it was made from, which keeps its fields.
+            if (byObject.containsKey(each.from()) && !written.containsKey(each.from())) {
+                byObject.remove(each.from()).forEach(field -> add(each.to(), field));
+            }
+        }
     }
 
     /**
@@ -111,13 +120,18 @@ final class UnknownFields {
         IdentityHashMap<Object, List<Place>> before = byValue(stored);
         List<Place> places = WrittenObjects.placesIn(next);
         IdentityHashMap<Object, List<Place>> after = byValue(places);
-        boolean inherits = root != null
+        // The first object of the JSON may only wrap the state, to name its class.
+        Place top = after.getOrDefault(next, places).stream()
+                .findFirst()
+                .filter(first -> first.isRoot || after.containsKey(next))
+                .orElse(null);
+        boolean inherits = top != null
+                && root != null
                 && root.getClass() == next.getClass()
-                && (isRoot(next) || !before.containsKey(next))
-                && places.stream().limit(1).anyMatch(first -> first.isRoot);
+                && (isRoot(next) || !before.containsKey(next));
         Set<Class<?>> created = new HashSet<>();
         for (Place each : places) {
-            if (each.value != null && !before.containsKey(each.value) && !(inherits && each.isRoot)) {
+            if (each.value != null && !before.containsKey(each.value) && !(inherits && each.equals(top))) {
                 created.addAll(KINDS.get(each.value.getClass()));
             }
         }
@@ -136,7 +150,7 @@ final class UnknownFields {
             }
         });
         List<List<Field>> added = places.stream()
-                .map(each -> byObject.getOrDefault(inherits && each.isRoot ? root : each.value, List.of()))
+                .map(each -> byObject.getOrDefault(inherits && each.equals(top) ? root : each.value, List.of()))
                 .toList();
         return WrittenObjects.write(next, added);
     }

@@ -16,6 +16,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -29,6 +30,7 @@ import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.murmuration.membership.UnreadablePayloadException;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -321,13 +323,77 @@ class JsonStatesTest {
         assertThat(save(Assembled.class, stored, was -> was)).isEqualTo(stored);
     }
 
+    static final class Taxed {
+        int net;
+        transient int percent = 19;
+
+        Taxed() {}
+
+        Taxed(int net, int percent) {
+            this.net = net;
+            this.percent = percent;
+        }
+    }
+
+    @Test
+    void suchAFieldKeepsTheValueOfTheUsualConstructor() {
+        assertThat(save(Taxed.class, "{'net':100}", was -> new Taxed(was.net + was.percent, 0)))
+                .isEqualTo("{'net':119}");
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+    @JsonTypeName("boxed")
+    record Boxed(int count, Cost cost) {}
+
+    record Cost(@JsonValue Price price) {
+
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Cost {}
+    }
+
+    @Test
+    void aWrapperDoesNotTakeTheFieldsOfItsContent() {
+        String stored = "{'boxed':{'count':1,'cost':{'cents':1,'in':'EUR'},'newer':1}}";
+
+        assertThat(save(Boxed.class, stored, was -> new Boxed(2, was.cost())))
+                .isEqualTo(stored.replace("'count':1", "'count':2"));
+    }
+
+    @JsonFormat(shape = JsonFormat.Shape.OBJECT)
+    enum Rate {
+        LOW("0.20"),
+        OTHER("0.00");
+
+        final BigDecimal share;
+
+        Rate(String share) {
+            this.share = new BigDecimal(share);
+        }
+
+        @JsonCreator
+        static Rate of(@JsonProperty("share") BigDecimal share) {
+            return share.compareTo(LOW.share) == 0 ? LOW : OTHER;
+        }
+    }
+
+    record Rates(List<Rate> all) {}
+
+    @Test
+    void aConstantMayBeAnObject() {
+        String stored = "{'all':[{'share':0.20},{'share':0.00}]}";
+
+        assertThat(save(Rates.class, stored, was -> was)).isEqualTo(stored);
+        assertThatThrownBy(() -> save(Rates.class, stored.replace("0.20", "0.30"), was -> was))
+                .isInstanceOf(UnreadablePayloadException.class);
+    }
+
     enum Status {
         OPEN,
         UNKNOWN;
 
         @JsonCreator
         static Status of(String text) {
-            return text.equals("OPEN") ? OPEN : UNKNOWN;
+            return text.equalsIgnoreCase("OPEN") ? OPEN : UNKNOWN;
         }
     }
 
@@ -338,6 +404,8 @@ class JsonStatesTest {
         String stored = "{'last':'OPEN','counts':{'UNKNOWN':1}}";
 
         assertThat(save(Statuses.class, stored, was -> was)).isEqualTo(stored);
+        assertThat(save(Statuses.class, stored.replace("OPEN", "open"), was -> was))
+                .isEqualTo(stored);
         for (String known : List.of("OPEN", "UNKNOWN")) {
             assertThatThrownBy(() -> save(Statuses.class, stored.replace(known, "PAID"), was -> was))
                     .isInstanceOf(UnreadablePayloadException.class);
