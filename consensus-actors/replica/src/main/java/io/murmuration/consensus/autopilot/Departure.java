@@ -11,8 +11,10 @@ import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.membership.member.MemberState;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides how long a node that stops waits for its replica of one group to be relieved. The node
@@ -192,7 +194,8 @@ public final class Departure {
             return switch (step.deed()) {
                 case PROMOTE ->
                     heirs.isEmpty() ? step : new Step(Deed.PROMOTE, heirs.get(0).replica());
-                case TRANSFER, REMOVE -> step;
+                case TRANSFER -> passLead(status, group, step, late);
+                case REMOVE -> step;
                 default -> new Step(Deed.WAIT, 0);
             };
         }
@@ -203,6 +206,26 @@ public final class Departure {
                 heirs.isEmpty() && group.coming() > 0
                         ? "another instance gets a replica, to take the place of this one"
                         : "the leader removes the replica of this node");
+    }
+
+    /**
+     * Voters that all leave would pass the lead back and forth. So the one with the lowest id keeps
+     * it until the others have removed themselves, or until it is late.
+     */
+    private Step passLead(GroupStatus status, GroupView group, Step planned, boolean late) {
+        List<ReplicaInfo> others = status.replicas().stream()
+                .filter(each -> each.active() && each.address().replica() != replica)
+                .flatMap(each -> Stream.ofNullable(group.replica(each.address().replica())))
+                .filter(ReplicaInfo::voter)
+                .sorted(Comparator.comparingLong(ReplicaInfo::replica))
+                .toList();
+        return others.stream()
+                .filter(ReplicaInfo::stays)
+                .findFirst()
+                .or(() ->
+                        others.stream().filter(each -> each.replica() < replica).findFirst())
+                .map(next -> new Step(Deed.TRANSFER, next.replica()))
+                .orElseGet(() -> late ? planned : waitFor("the other voters that leave remove their replicas"));
     }
 
     /** A learner may join the group before gossip has told this node whether it may vote. */

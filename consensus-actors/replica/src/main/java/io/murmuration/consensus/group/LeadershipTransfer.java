@@ -11,6 +11,7 @@ final class LeadershipTransfer {
     private static final byte[] NOTHING = {};
 
     private final ReplicaContext context;
+    private final ReconfigurationHandler changes;
     private boolean asked;
     private long origin;
     private long id;
@@ -18,8 +19,9 @@ final class LeadershipTransfer {
     private boolean begun;
     private long tried;
 
-    LeadershipTransfer(ReplicaContext context) {
+    LeadershipTransfer(ReplicaContext context, ReconfigurationHandler changes) {
         this.context = context;
+        this.changes = changes;
     }
 
     void take(long from, TransferLeader request) {
@@ -39,6 +41,9 @@ final class LeadershipTransfer {
             refuse(from, request.id(), name + " does not respond to the leader");
         } else if (asked || raft.transferee() != 0) {
             refuse(from, request.id(), "another leadership transfer is in progress: retry when it has ended");
+        } else if (changes.hasWaitingRequest()) {
+            // Two voters that leave would pass the lead back and forth, and cancel each removal.
+            refuse(from, request.id(), "a change of the voters is in progress: retry when it is complete");
         } else {
             asked = true;
             begun = false;

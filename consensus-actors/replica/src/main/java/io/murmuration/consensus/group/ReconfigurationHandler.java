@@ -220,6 +220,12 @@ final class ReconfigurationHandler {
         settle(next);
     }
 
+    /** Returns whether a client's change waits for replies. */
+    boolean hasWaitingRequest() {
+        Waiting change = waiting;
+        return change != null && change.origin() != Proposals.NO_CLIENT;
+    }
+
     /** Proposes or refuses the waiting change, if it is known by now who replies. */
     private void settle(Waiting change) {
         List<Long> promoted = change.changes().stream()

@@ -60,7 +60,7 @@ final class RequestDispatcher implements ReadIndexHandler.Answers {
         queryExecutor = new QueryExecutor(context, (origin, query, mode) -> takeStale(origin, query, mode, true));
         localReads = new LocalReads(context, queryExecutor);
         membership = new ReconfigurationHandler(context, commands);
-        leadershipTransfer = new LeadershipTransfer(context);
+        leadershipTransfer = new LeadershipTransfer(context, membership);
     }
 
     /**

@@ -3,10 +3,15 @@ package io.murmuration.consensus.autopilot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmuration.consensus.autopilot.DecommissionPlan.Deed;
+import io.murmuration.consensus.autopilot.DecommissionPlan.Step;
 import io.murmuration.consensus.autopilot.ReplicaInfo.Tenure;
+import io.murmuration.consensus.bootstrap.Fleet;
+import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.machine.FeatureLevel;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Replicas 1 and 2 vote, 1 leaves, and 3 is a learner that is behind. */
@@ -54,5 +59,31 @@ class DepartureTest {
         assertThat(givesUpAt(LEAVES, "probe", true, 0)).isEqualTo(26);
         assertThat(givesUpAt(LEAVES, "snapshot", false, 0)).isEqualTo(26);
         assertThat(givesUpAt(STAYS, "snapshot", true, 0)).isEqualTo(26);
+    }
+
+    /** Returns the step of a transient leader that leaves while the autopilot is paused. */
+    private static Step stepOf(long leader, Tenure otherVoter, int second) {
+        List<ReplicaStatus> replicas = Stream.of(1L, 2L)
+                .map(id -> new ReplicaStatus(
+                        new ReplicaAddress(id, "n" + id, "h:" + id, FeatureLevel.HANDOVER),
+                        id == leader ? "leader" : "follower",
+                        9,
+                        true,
+                        "replicate"))
+                .toList();
+        List<ReplicaInfo> voters = Stream.of(1L, 2L)
+                .map(id -> new ReplicaInfo(id, "n" + id, "", true, true, true, 0, id == leader ? LEAVES : otherVoter))
+                .toList();
+        GroupStatus status = new GroupStatus("store", 1, leader, "leader", leader, 1, 9, 9, 1, 9, 0, true, replicas, 0);
+        return new Departure(leader, true, 0, 24 * SECOND)
+                .next(status, new GroupView(leader, voters, 0, 3), new Fleet("n", List.of()), true, second * SECOND);
+    }
+
+    @Test
+    void votersThatAllLeavePassTheLeadOnlyOneWay() {
+        assertThat(stepOf(2, LEAVES, 1)).isEqualTo(new Step(Deed.TRANSFER, 1));
+        assertThat(stepOf(1, LEAVES, 1).deed()).isEqualTo(Deed.WAIT);
+        assertThat(stepOf(1, STAYS, 1)).isEqualTo(new Step(Deed.TRANSFER, 2));
+        assertThat(stepOf(1, LEAVES, 24)).isEqualTo(new Step(Deed.TRANSFER, 2));
     }
 }

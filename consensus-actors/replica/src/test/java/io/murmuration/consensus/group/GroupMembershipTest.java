@@ -297,6 +297,23 @@ class GroupMembershipTest {
                         Configuration.of(ReplicaSet.of(1, 2, 3).without(dead.id).with(4), ReplicaSet.EMPTY));
     }
 
+    @Test
+    void aTransferDoesNotCancelAChangeThatWaitsForReplies() {
+        Cluster cluster = twoVotersAndALearner();
+        Node leader = cluster.leader();
+        long other = 3 - leader.id;
+        Request removal = new Request.RemoveReplica(cluster.nextId(), other);
+        Request transfer = new Request.TransferLeader(cluster.nextId(), other);
+
+        leader.ask(removal);
+        leader.ask(transfer);
+        cluster.settle();
+        cluster.ticksUntil(() -> leader.answer(removal.id()) != null);
+
+        assertThat(leader.answer(transfer.id())).satisfies(refused("a change of the voters is in progress"));
+        assertThat(leader.answer(removal.id())).isInstanceOf(Response.Done.class);
+    }
+
     private static Consumer<Response> refused(String why) {
         return response -> assertThat(response).isInstanceOfSatisfying(Response.Failed.class, failed -> {
             assertThat(failed.reason()).isEqualTo(Reason.CHANGE_REFUSED);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -291,7 +292,8 @@ class TransientTest {
         }
     }
 
-    @Test
+    /** The order of the replicas follows from their random ids. */
+    @RepeatedTest(5)
     void instancesLeaveForGoodAlsoWhileTheAutopilotIsPaused() {
         try (Platform platform = new Platform("transient = on")) {
             platform.start(3);
