@@ -39,6 +39,7 @@ import com.fasterxml.jackson.databind.introspect.ObjectIdInfo;
 import com.fasterxml.jackson.databind.introspect.VisibilityChecker;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.CollectionType;
@@ -48,7 +49,9 @@ import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -259,7 +262,8 @@ final class StateReader {
                 DeserializationContext context, JsonParser json, JsonDeserializer<?> of, Object bean, String name)
                 throws IOException {
             Field field = Field.read(name, json);
-            if (of instanceof BuilderBasedDeserializer) {
+            if (of instanceof BuilderBasedDeserializer
+                    || (bean instanceof Class<?> type && type == UNKNOWN.get().building)) {
                 UNKNOWN.get().ofBuilders.add(field);
             } else {
                 UNKNOWN.get().add(bean, field);
@@ -294,23 +298,13 @@ final class StateReader {
             ValueInstantiator creator = fields.getValueInstantiator();
             OwnFormats.requireWhole(creator.getDelegateType(config), bean.getBeanClass());
             OwnFormats.requireWhole(creator.getArrayDelegateType(config), bean.getBeanClass());
-            JsonDeserializer<?> reader = withIgnored(config, bean, fields);
-            return reader instanceof BuilderBasedDeserializer ? new Built(reader) : reader;
-        }
-
-        /** Another release may store a field that this one leaves out. */
-        private static JsonDeserializer<?> withIgnored(
-                DeserializationConfig config, BeanDescription bean, BeanDeserializerBase usual) {
-            Set<String> written =
-                    usual instanceof BuilderBasedDeserializer ? Set.of() : JsonPayloads.writtenOf(bean.getBeanClass());
-            if (notStoredOf(bean.getBeanClass()).isEmpty() && written.containsAll(bean.getIgnoredPropertyNames())) {
-                return usual;
-            }
-            Set<String> skipped = new HashSet<>(bean.getIgnoredPropertyNames());
-            skipped.retainAll(written);
-            skipped.addAll(config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo())
-                    .findIgnoredForDeserialization());
-            return usual.withByNameInclusion(skipped, null);
+            // Jackson would also skip the names of getters and of ignored fields, which another
+            // release may store.
+            BeanDeserializerBase reader = fields.withByNameInclusion(
+                    config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo())
+                            .findIgnoredForDeserialization(),
+                    null);
+            return reportsEarly(reader) ? new Built(reader) : reader;
         }
 
         @Override
@@ -329,7 +323,7 @@ final class StateReader {
         @Override
         public JsonDeserializer<?> modifyCollectionDeserializer(
                 DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> usual) {
-            return type.isTypeOrSubTypeOf(Set.class) ? new Merging(usual) : usual;
+            return new Merging(usual);
         }
 
         @Override
@@ -343,6 +337,17 @@ final class StateReader {
                 DeserializationConfig config, JavaType type, KeyDeserializer usual) {
             return type.isEnumType() ? EnumDefaults.refusedIn(config.introspect(type), usual) : usual;
         }
+    }
+
+    /** Returns whether Jackson reports unknown fields before it has their object. */
+    private static boolean reportsEarly(BeanDeserializerBase reader) {
+        boolean hasExternalId = false;
+        for (Iterator<SettableBeanProperty> all = reader.properties(); all.hasNext(); ) {
+            TypeDeserializer id = all.next().getValueTypeDeserializer();
+            hasExternalId |= id != null && id.getTypeInclusion() == JsonTypeInfo.As.EXTERNAL_PROPERTY;
+        }
+        return reader instanceof BuilderBasedDeserializer
+                || (hasExternalId && reader.getValueInstantiator().canCreateFromObjectWith());
     }
 
     /** Returns the fields of a class that its JSON leaves out. */
@@ -406,18 +411,18 @@ final class StateReader {
         }
     }
 
-    /** Notes elements of a set that are equal only without their unknown fields. */
+    /** Notes the elements of a collection, which may be equal only without their unknown fields. */
     private static final class Merging extends DelegatingDeserializer {
 
         private static final long serialVersionUID = 1;
 
-        Merging(JsonDeserializer<?> set) {
-            super(set);
+        Merging(JsonDeserializer<?> collection) {
+            super(collection);
         }
 
         @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> set) {
-            return new Merging(set);
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> collection) {
+            return new Merging(collection);
         }
 
         @Override
@@ -435,14 +440,14 @@ final class StateReader {
         }
 
         private static Object counted(@Nullable JsonStreamContext array, Object read) {
-            if (array != null && read instanceof Set<?> set && set.size() < array.getEntryCount()) {
-                UNKNOWN.get().hasMerged = true;
+            if (array != null && read instanceof Collection<?> elements) {
+                UNKNOWN.get().collected(elements, array.getEntryCount());
             }
             return read;
         }
     }
 
-    /** Gives an object the unknown fields of its builder. */
+    /** Gives an object the unknown fields that were reported before it was built. */
     private static final class Built extends DelegatingDeserializer {
 
         private static final long serialVersionUID = 1;
@@ -460,7 +465,10 @@ final class StateReader {
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
             UnknownFields unknown = UNKNOWN.get();
             int ofOuter = unknown.ofBuilders.size();
+            Class<?> outer = unknown.building;
+            unknown.building = handledType();
             Object built = super.deserialize(json, context);
+            unknown.building = outer;
             List<Field> own = unknown.ofBuilders.subList(ofOuter, unknown.ofBuilders.size());
             own.forEach(field -> unknown.add(built == null ? handledType() : built, field));
             own.clear();

@@ -7,13 +7,18 @@ import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Place;
 import io.murmuration.security.text.ShownText;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +58,18 @@ final class UnknownFields {
 
     private final IdentityHashMap<Object, List<Field>> byObject = new IdentityHashMap<>(2);
 
-    /** Those of the builders that have not built their objects yet. */
+    /** Those of the objects that are not built yet. */
     final List<Field> ofBuilders = new ArrayList<>(0);
 
+    /** The class of the innermost such object. */
+    @Nullable
+    Class<?> building;
+
     /** Whether a set has taken two stored elements for one. */
-    boolean hasMerged;
+    private boolean hasMerged;
+
+    /** The elements that were read, of which a constructor may drop some. */
+    private final List<Object> elements = new ArrayList<>(0);
 
     private final List<Creation> creations = new ArrayList<>(0);
     private @Nullable Object root;
@@ -74,6 +86,14 @@ final class UnknownFields {
     void created(Object from, Object to) {
         if (!byObject.isEmpty()) {
             creations.add(new Creation(from, to));
+        }
+    }
+
+    /** Notes a collection that was read from an array of this length. */
+    void collected(Collection<?> collection, int length) {
+        hasMerged |= collection instanceof Set && collection.size() < length;
+        if (!byObject.isEmpty()) {
+            elements.addAll(collection);
         }
     }
 
@@ -143,16 +163,65 @@ final class UnknownFields {
                             before.getOrDefault(owner, List.of()),
                             after.getOrDefault(owner, List.of()),
                             created);
-            // A record reads a missing field as null. Another class may have a default.
-            boolean isEmpty = owner instanceof Record && fields.stream().allMatch(Field::isNull);
-            if (hasMerged || !(isSafe || isEmpty)) {
+            if (hasMerged || !(isSafe || filledOf(owner).isEmpty())) {
                 throw notWhole(fields.get(0).name());
             }
         });
+        requireNoneMerged(places, after.keySet());
         List<List<Field>> added = places.stream()
                 .map(each -> byObject.getOrDefault(inherits && each.equals(top) ? root : each.value, List.of()))
                 .toList();
         return WrittenObjects.write(next, added);
+    }
+
+    /** A record reads a missing field as null. Another class may have a default. */
+    private List<Field> filledOf(@Nullable Object owner) {
+        return byObject.getOrDefault(owner, List.of()).stream()
+                .filter(field -> !(owner instanceof Record && field.isNull()))
+                .toList();
+    }
+
+    /**
+     * Refuses that an object goes while an element stays that differs from it only in unknown
+     * fields. A set, {@code distinct} or {@code remove} may have taken one for the other.
+     */
+    private void requireNoneMerged(List<Place> places, Set<Object> staying) throws IOException {
+        List<Object> gone = Stream.concat(stored.stream().map(each -> each.value), elements.stream())
+                .filter(each -> each != null && !staying.contains(each))
+                .toList();
+        Set<Class<?>> classes = gone.stream().map(Object::getClass).collect(Collectors.toSet());
+        Map<Class<?>, Map<ByteBuffer, Set<List<List<Field>>>>> twins = new HashMap<>();
+        for (Place each : places) {
+            Object element = each.value;
+            if (each.isElement && element != null && classes.contains(element.getClass())) {
+                twins.computeIfAbsent(element.getClass(), first -> new HashMap<>())
+                        .computeIfAbsent(knownOf(element), first -> new HashSet<>())
+                        .add(filledIn(element));
+            }
+        }
+        for (Object each : gone) {
+            var ofClass = twins.get(each.getClass());
+            var ofTwins = ofClass == null ? null : ofClass.get(knownOf(each));
+            if (ofTwins != null && !ofTwins.contains(filledIn(each))) {
+                throw notWhole(Stream.concat(Stream.of(filledIn(each)), ofTwins.stream())
+                        .flatMap(List::stream)
+                        .flatMap(List::stream)
+                        .findFirst()
+                        .orElseThrow()
+                        .name());
+            }
+        }
+    }
+
+    private static ByteBuffer knownOf(Object value) throws IOException {
+        return ByteBuffer.wrap(WrittenObjects.write(value, List.of()));
+    }
+
+    /** Returns the filled fields of an object and of each object within it. */
+    private List<List<Field>> filledIn(Object value) throws IOException {
+        return WrittenObjects.placesIn(value).stream()
+                .map(each -> filledOf(each.value))
+                .toList();
     }
 
     @SuppressWarnings("ReferenceEquality") // An equal object has fields of its own.

@@ -50,6 +50,9 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         final int index;
         final boolean isRoot;
 
+        /** Whether it is in an array, perhaps within an object that only names its class. */
+        final boolean isElement;
+
         /** The nearest object around it, and the field of that in which it is. */
         private final @Nullable Place owner;
 
@@ -62,6 +65,7 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         Place(int index, JsonStreamContext around, @Nullable Place open) {
             this.index = index;
             isRoot = around.inRoot();
+            isElement = around.inArray() || (open != null && open.isElement && around.getCurrentValue() == null);
             owner = open;
             JsonStreamContext field = around;
             while (field.inArray()) {

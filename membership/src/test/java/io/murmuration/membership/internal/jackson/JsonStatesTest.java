@@ -171,9 +171,77 @@ class JsonStatesTest {
         String twins = "{'open':[" + line.formatted(1, "ann") + "," + line.formatted(1, "bob") + "],'shipped':{}}";
 
         assertThat(save(Parcels.class, twins, was -> was)).isEqualTo(twins);
-        assertThat(save(Parcels.class, twins, was -> new Parcels(was.open().subList(1, 2), Map.of())))
-                .contains("bob")
-                .doesNotContain("ann");
+        assertThatThrownBy(() -> save(Parcels.class, twins, was -> {
+                    was.open().remove(was.open().get(1));
+                    return was;
+                }))
+                .hasMessageContaining("'for'");
+    }
+
+    record Sold(List<Offer> open, Set<Offer> done) {
+
+        Sold {
+            open = open.stream().distinct().toList();
+        }
+
+        Sold all() {
+            done.addAll(open);
+            return new Sold(List.of(), done);
+        }
+    }
+
+    @Test
+    void norAreTheyMergedByASetOrAConstructor() {
+        String plain = "{'item':'tea','price':{'cents':1}}";
+        String euro = plain.replace("1", "1,'in':'EUR'");
+        String sold = "{'open':[%s],'done':[%s]}";
+
+        for (String stored : List.of(
+                sold.formatted(euro, plain), sold.formatted(plain, euro), sold.formatted(euro + "," + plain, ""))) {
+            assertThatThrownBy(() -> save(Sold.class, stored, Sold::all), "%s", stored)
+                    .hasMessageContaining("'in'");
+        }
+        assertThat(save(Sold.class, sold.formatted(euro, euro), Sold::all)).isEqualTo(sold.formatted("", euro));
+    }
+
+    static final class Summed {
+        int count;
+
+        @JsonProperty
+        int total() {
+            return 2 * count;
+        }
+    }
+
+    record Doubled(int count) {
+
+        @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+        int total() {
+            return 2 * count;
+        }
+    }
+
+    @Test
+    void aGetterThatWouldOverwriteTheFieldOfAnotherReleaseIsRefused() {
+        for (Class<?> type : List.of(Summed.class, Doubled.class)) {
+            assertThatThrownBy(() -> save(type, "{'count':1,'total':80}", was -> was))
+                    .hasMessageContaining("[total] are written, but never read");
+        }
+    }
+
+    record Chain(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXTERNAL_PROPERTY, property = "how")
+            Payment payment,
+
+            Chain next) {}
+
+    @Test
+    void aRecordThatNamesTheSubclassOfItsFieldKeepsThem() {
+        String paid = "'payment':{'charged':5,'txn':7},'how':'charge'";
+        String next = "'next':{" + paid + ",'next':null,'newer':2}";
+
+        assertThat(save(Chain.class, "{'newer':1," + paid + "," + next + "}", was -> was))
+                .isEqualTo("{" + paid + "," + next + ",'newer':1}");
     }
 
     record Price(int cents) {}
