@@ -25,18 +25,22 @@ final class LeaderTracker {
     private static final int MAX_LEARNED = 64;
 
     private final IntToLongFunction backoffNanos;
+    private final long attemptNanos;
     private final Map<String, Endpoint> all = new LinkedHashMap<>();
     private List<Endpoint> known = List.of();
     private @Nullable Endpoint leader;
     private boolean proven;
     private @Nullable Call searching;
+    private @Nullable Endpoint lastExpired;
     private int next;
 
     /**
      * @param backoffNanos returns the wait before an endpoint is tried again, after so many waits
      *     in a row
+     * @param attemptNanos the usual timeout of one try
      */
-    LeaderTracker(IntToLongFunction backoffNanos) {
+    LeaderTracker(IntToLongFunction backoffNanos, long attemptNanos) {
+        this.attemptNanos = attemptNanos;
         this.backoffNanos = backoffNanos;
     }
 
@@ -96,9 +100,25 @@ final class LeaderTracker {
     Endpoint target(Call call, long nowNanos) {
         return switch (call.route) {
             case LEADER -> leaderFor(call, nowNanos);
-            case NEAREST -> usableFrom(call.nextEndpoint, nowNanos);
+            case NEAREST -> nearestFor(call, nowNanos);
             case FIXED -> fixedFor(call, nowNanos);
         };
+    }
+
+    /** A call without time for a second try passes silent endpoints over, or tries them in turn. */
+    private @Nullable Endpoint nearestFor(Call call, long nowNanos) {
+        Endpoint nearest = usableFrom(call.nextEndpoint, nowNanos);
+        if (nearest != null
+                && nearest.silent
+                && !call.sent
+                && !call.endless
+                && call.deadlineNanos - nowNanos <= attemptNanos) {
+            return known.stream()
+                    .filter(Endpoint::isSound)
+                    .findFirst()
+                    .orElseGet(() -> usableFrom(indexAfter(lastExpired == null ? nearest : lastExpired), nowNanos));
+        }
+        return nearest;
     }
 
     private @Nullable Endpoint fixedFor(Call call, long nowNanos) {
@@ -169,6 +189,7 @@ final class LeaderTracker {
     void heard(Endpoint endpoint, long nowNanos) {
         endpoint.heard = true;
         endpoint.heardNanos = nowNanos;
+        endpoint.unansweredNanos = 0;
         endpoint.down = false;
         endpoint.silent = false;
         endpoint.failures = 0;
@@ -259,6 +280,20 @@ final class LeaderTracker {
         }
     }
 
+    /**
+     * Notes a call whose deadline has come before its first timeout. The waits of such calls add up
+     * to one, or a client that makes no others would stay with a silent endpoint.
+     */
+    void expired(Endpoint endpoint, Call call, long nowNanos) {
+        boolean overlaps = endpoint.unansweredNanos > 0 && endpoint.expiredNanos - call.sentNanos > 0;
+        endpoint.unansweredNanos += nowNanos - (overlaps ? endpoint.expiredNanos : call.sentNanos);
+        endpoint.expiredNanos = nowNanos;
+        lastExpired = call.route == Call.Route.NEAREST ? endpoint : lastExpired;
+        if (!endpoint.isSound() || endpoint.unansweredNanos >= call.timeoutNanos(attemptNanos)) {
+            timedOut(endpoint, call, nowNanos);
+        }
+    }
+
     private void failed(Endpoint endpoint, long nowNanos) {
         endpoint.down = true;
         endpoint.probe = null;
@@ -303,6 +338,12 @@ final class LeaderTracker {
 
         /** Whether a call has timed out there, and no response has arrived since. */
         boolean silent;
+
+        /** For how long calls have waited there until their deadlines, since the last response. */
+        long unansweredNanos;
+
+        /** When the last of them has ended. */
+        long expiredNanos;
 
         /** When one call may try it again. */
         long retryNanos;

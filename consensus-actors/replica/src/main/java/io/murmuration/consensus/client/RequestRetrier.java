@@ -80,7 +80,7 @@ final class RequestRetrier {
         this.effects = effects;
         this.owner = owner;
         this.random = random;
-        leaderTracker = new LeaderTracker(this::backoffNanos);
+        leaderTracker = new LeaderTracker(this::backoffNanos, settings.attemptNanos());
         timerWheel = new TimerWheel(nowNanos);
     }
 
@@ -483,11 +483,15 @@ final class RequestRetrier {
     }
 
     private void due(Call call, long nowNanos) {
+        Endpoint silent = call.sentTo;
         if (!call.endless && nowNanos - call.deadlineNanos >= 0) {
-            owner.callFailed(call, deadlineExceeded(call), nowNanos);
+            CoordinationException late = deadlineExceeded(call);
+            if (silent != null && call.silences == 0 && !silent.heardSince(call.sentNanos)) {
+                leaderTracker.expired(silent, call, nowNanos);
+            }
+            owner.callFailed(call, late, nowNanos);
             return;
         }
-        Endpoint silent = call.sentTo;
         if (silent == null) {
             call.redirected = false;
             sendOrWait(call, nowNanos);

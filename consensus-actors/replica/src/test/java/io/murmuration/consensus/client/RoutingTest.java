@@ -244,6 +244,21 @@ class RoutingTest {
         assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "b", "a", "c");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callsThatAreShorterThanATimeoutLeaveASilentEndpoint(boolean needsLeader) {
+        rig.settleOn("a");
+        rig.sent.clear();
+
+        for (int i = 0; i < 5; i++) {
+            ReadMode mode = needsLeader ? ReadMode.LINEARIZABLE : new ReadMode.AtLeast(1);
+            rig.core.query(mode, ClientRig.BODY, rig.in(250), rig.now);
+            rig.pass(260);
+        }
+
+        assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "a", "a", "a", "b");
+    }
+
     @Test
     void aRedirectThatComesAfterItsTimeoutIsFollowed() {
         long call = query();
