@@ -35,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,7 +69,6 @@ final class ApplicationGroups {
     private final ReplicaHost host;
     private final ActorContext<CoordinationActor.Command> context;
     private final GroupLogs logs;
-    private final Consumer<CoordinationEvent> publish;
     private final Executor actor;
     private final Executor aside;
 
@@ -98,15 +96,10 @@ final class ApplicationGroups {
     /** Why the store has last refused a log, since a decommission has begun. */
     private @Nullable CoordinationException refusal;
 
-    ApplicationGroups(
-            ReplicaHost host,
-            ActorContext<CoordinationActor.Command> context,
-            GroupLogs logs,
-            Consumer<CoordinationEvent> publish) {
+    ApplicationGroups(ReplicaHost host, ActorContext<CoordinationActor.Command> context, GroupLogs logs) {
         this.host = host;
         this.context = context;
         this.logs = logs;
-        this.publish = publish;
         ActorRef<CoordinationActor.Command> self = context.getSelf();
         actor = work -> self.tell(new ReplicaHostCommand.Continue(work));
         aside = context.getSystem().dispatchers().lookup(Aside.WORK);
@@ -209,7 +202,7 @@ final class ApplicationGroups {
         return withLog(name, () -> open(replicated, founding, parking, cluster, self))
                 .handle((opened, failure) -> {
                     if (opened == null && host.isRunning()) {
-                        publish.accept(new CoordinationEvent.Stopped("group '" + name
+                        host.publish(new CoordinationEvent.Stopped("group '" + name
                                 + "' cannot run on this node: "
                                 + GroupClient.causeOf(failure).getMessage()));
                     } else if (opened != null) {
@@ -266,7 +259,7 @@ final class ApplicationGroups {
         LOG.error("log set aside: group={} reason={}", group, why);
         actor.execute(() -> {
             rejoining.add(group);
-            publish.accept(new CoordinationEvent.Waiting(why));
+            host.groupWaits(why);
         });
     }
 
@@ -302,7 +295,7 @@ final class ApplicationGroups {
                 return;
             }
             if (rejoining.remove(each.name) && rejoining.isEmpty()) {
-                publish.accept(new CoordinationEvent.Waiting(""));
+                host.groupWaits("");
             }
             if (looks >= 0) {
                 ReplicaSet voters = each.configuration.voters();

@@ -100,7 +100,11 @@ final class ReplicaHost {
     private final String node;
     private final Permit permit;
     private final @Nullable BackupPlace inArbiter;
-    private final Consumer<CoordinationEvent> publish;
+    private final Consumer<CoordinationEvent> listeners;
+
+    /** Why the replica of the store waits, or a group has stopped; empty if neither. */
+    private String hindrance = "";
+
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
     final ApplicationGroups groups;
 
@@ -161,7 +165,7 @@ final class ReplicaHost {
 
     ReplicaHost(ActorContext<CoordinationActor.Command> context, Home home, Consumer<CoordinationEvent> publish) {
         this.context = context;
-        this.publish = publish;
+        listeners = publish;
         settings = home.settings();
         client = home.client();
         environment = home.environment();
@@ -173,7 +177,25 @@ final class ReplicaHost {
         decommissionRequests = new DecommissionRequests(context.getSelf(), transport);
         LogSettings log = settings.log();
         logs = new GroupLogs(directory, directory.isInHeap() ? log.inHeap() : log);
-        groups = new ApplicationGroups(this, context, logs, publish);
+        groups = new ApplicationGroups(this, context, logs);
+    }
+
+    void publish(CoordinationEvent event) {
+        if (event instanceof CoordinationEvent.Waiting waiting) {
+            hindrance = waiting.why();
+        } else if (event instanceof CoordinationEvent.Stopped stopped) {
+            hindrance = stopped.why();
+        } else if (event instanceof CoordinationEvent.Joined) {
+            hindrance = "";
+        }
+        listeners.accept(event);
+    }
+
+    /** Says why a group waits; empty when none does. Listeners keep only the latest reason. */
+    void groupWaits(String why) {
+        if (hindrance.isEmpty()) {
+            listeners.accept(new CoordinationEvent.Waiting(why));
+        }
     }
 
     /**
@@ -347,11 +369,11 @@ final class ReplicaHost {
         } else if (command instanceof AdmissionAnswered answered) {
             onAdmissionAnswered(answered);
         } else if (command instanceof AutopilotPublished autopilotEvent) {
-            publish.accept(autopilotEvent.event());
+            publish(autopilotEvent.event());
         } else if (command instanceof ReplicaHostCommand.SavedBackup saved) {
             count(saved.event());
             noteBackupProblem(saved.event().problem());
-            publish.accept(saved.event());
+            publish(saved.event());
         } else if (command instanceof ReplicaHostCommand.BackupIsCurrent) {
             noteBackupProblem("");
             counted = new CoordinationStats.Backups(
@@ -394,7 +416,7 @@ final class ReplicaHost {
         }
         if (!isStore || !isOutgrown()) {
             failed |= isStore;
-            publish.accept(new CoordinationEvent.Stopped("group '" + group + "': " + why));
+            publish(new CoordinationEvent.Stopped("group '" + group + "': " + why));
         }
     }
 
@@ -403,7 +425,7 @@ final class ReplicaHost {
         LOG.info("the log is written again: group={}", each.name);
         failed &= each.replicated != null;
         if (!failed && replicas.values().stream().noneMatch(any -> any.diskFull)) {
-            publish.accept(new CoordinationEvent.Joined(clusterId, replicaId));
+            publish(new CoordinationEvent.Joined(clusterId, replicaId));
         }
     }
 
@@ -493,7 +515,7 @@ final class ReplicaHost {
         if (each.admission.answered(answered.failure())) {
             String why =
                     String.valueOf(Objects.requireNonNull(answered.failure()).getMessage());
-            publish.accept(new CoordinationEvent.Stopped("group '" + each.name + "' rejected this node: " + why));
+            publish(new CoordinationEvent.Stopped("group '" + each.name + "' rejected this node: " + why));
         }
     }
 
@@ -534,13 +556,13 @@ final class ReplicaHost {
             CoordinationEvent now = each.knownLeader();
             if (isStore && now != null && !now.equals(before)) {
                 // A new replica knows the leader's id before it knows the leader's node.
-                publish.accept(now);
+                publish(now);
             }
             each.admission.configured(reconfigured.configuration().contains(each.replica)
                     && reconfigured.addresses().contains(self(each.replica)));
             if (each.out && reconfigured.configuration().contains(each.replica)) {
                 each.out = false;
-                publish.accept(new CoordinationEvent.Joined(clusterId, each.replica));
+                publish(new CoordinationEvent.Joined(clusterId, each.replica));
             }
         } else if (event instanceof GroupEvent.Removed) {
             if (!isDecommissioning() && !leaving) {
@@ -572,7 +594,7 @@ final class ReplicaHost {
             }
             CoordinationEvent translated = each.translate(event);
             if (translated != null && !((isDecommissioning() || leaving) && event instanceof GroupEvent.Removed)) {
-                publish.accept(translated);
+                publish(translated);
             }
         }
     }
@@ -714,7 +736,7 @@ final class ReplicaHost {
             if (isClient) {
                 LOG.warn("this node has given its replica up, and goes on as a client: reason={}", outgrown);
             }
-            publish.accept(
+            publish(
                     isClient
                             ? new CoordinationEvent.Waiting(NO_REPLICA + outgrown)
                             : new CoordinationEvent.Stopped(outgrown));
