@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,11 @@ public final class AutopilotCore {
     /** Whether a node waits for the next step. */
     private boolean hurries;
 
+    private boolean keepsVote;
+
+    /** What follows the step that is under way; null if none is. */
+    private @Nullable Runnable afterStep;
+
     /** How often in a row the last step has failed. */
     private int failures;
 
@@ -141,6 +147,19 @@ public final class AutopilotCore {
     /** The members have changed. */
     public void membersChanged() {
         lookSoon();
+    }
+
+    /**
+     * Takes no more steps while this replica is the only voter, since its node is about to end the
+     * group. Passes on whether a step was under way, once that has ended.
+     */
+    public void keepVote(Consumer<Boolean> then) {
+        keepsVote = true;
+        if (afterStep == null) {
+            then.accept(false);
+        } else {
+            afterStep = () -> then.accept(true);
+        }
     }
 
     private void lookSoon() {
@@ -257,13 +276,15 @@ public final class AutopilotCore {
             report(text, true, decision.warnings(), "");
         } else if (step == null) {
             report(decision.reason(), false, decision.warnings(), "");
-        } else {
+        } else if (!keepsVote
+                || groupView.replicaInfos().stream().filter(ReplicaInfo::voter).count() > 1) {
             if (!hurries || !lastStep.startsWith(decision.reason())) {
                 node.stepBegins(decision.reason(), status.group());
                 lastStep = decision.reason();
                 report(decision.reason(), false, decision.warnings(), decision.reason());
             }
             busy = true;
+            afterStep = () -> {};
             // Only this leader may reseat: under the next one, the step may cost a voter.
             String at = step instanceof Step.Reseat ? group.endpoint() : GroupCalls.LEADER;
             group.calls()
@@ -298,6 +319,11 @@ public final class AutopilotCore {
         }
         if (hurries || failure == null) {
             lookSoon();
+        }
+        Runnable next = afterStep;
+        afterStep = null;
+        if (next != null) {
+            next.run();
         }
     }
 }

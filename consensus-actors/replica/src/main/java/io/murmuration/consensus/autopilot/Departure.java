@@ -194,7 +194,7 @@ public final class Departure {
             return switch (step.deed()) {
                 case PROMOTE ->
                     heirs.isEmpty() ? step : new Step(Deed.PROMOTE, heirs.get(0).replica());
-                case TRANSFER -> passLead(status, group, step, late);
+                case TRANSFER -> passLead(status, group, late);
                 case REMOVE -> step;
                 default -> new Step(Deed.WAIT, 0);
             };
@@ -210,22 +210,30 @@ public final class Departure {
 
     /**
      * Voters that all leave would pass the lead back and forth. So the one with the lowest id keeps
-     * it until the others have removed themselves, or until it is late.
+     * it until the others have removed themselves. If it is late, it removes them, which unlike its
+     * own removal costs no election.
      */
-    private Step passLead(GroupStatus status, GroupView group, Step planned, boolean late) {
+    private Step passLead(GroupStatus status, GroupView group, boolean late) {
         List<ReplicaInfo> others = status.replicas().stream()
                 .filter(each -> each.active() && each.address().replica() != replica)
                 .flatMap(each -> Stream.ofNullable(group.replica(each.address().replica())))
                 .filter(ReplicaInfo::voter)
                 .sorted(Comparator.comparingLong(ReplicaInfo::replica))
                 .toList();
+        long toRemove = others.stream()
+                .filter(each -> each.tenure().leaves() && each.tenure().isTransient())
+                .mapToLong(ReplicaInfo::replica)
+                .findFirst()
+                .orElse(replica);
         return others.stream()
                 .filter(ReplicaInfo::stays)
                 .findFirst()
                 .or(() ->
                         others.stream().filter(each -> each.replica() < replica).findFirst())
                 .map(next -> new Step(Deed.TRANSFER, next.replica()))
-                .orElseGet(() -> late ? planned : waitFor("the other voters that leave remove their replicas"));
+                .orElseGet(() -> late
+                        ? new Step(Deed.REMOVE, toRemove)
+                        : waitFor("the other voters that leave remove their replicas"));
     }
 
     /** A learner may join the group before gossip has told this node whether it may vote. */

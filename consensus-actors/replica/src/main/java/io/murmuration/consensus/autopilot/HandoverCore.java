@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -54,6 +55,9 @@ public final class HandoverCore {
         /** Passes the time to {@code input} after a delay, on the thread of the core. */
         void after(Duration delay, LongConsumer input);
 
+        /** Calls {@link Replicas#keepVote}, unless the node only gives its replica up. */
+        void keepVote(Consumer<Boolean> then);
+
         /** The time limit has restarted, because an heir receives the state. */
         void extended();
 
@@ -88,6 +92,9 @@ public final class HandoverCore {
 
         /** Returns whether the node has an arbiter, in which the state can outlive all replicas. */
         boolean hasArbiter();
+
+        /** Calls {@link AutopilotCore#keepVote} for the store, and answers on the core's thread. */
+        void keepVote(Consumer<Boolean> then);
 
         /** Stops the replica of the store, which was removed for good. */
         void releaseStore();
@@ -222,6 +229,7 @@ public final class HandoverCore {
         private String reason = "";
         private String told = "";
         private long sinceNanos;
+        private boolean keepsVote;
 
         Wait(Replicas replicas, Replica replica, boolean isStore, long now) {
             this.replicas = replicas;
@@ -266,7 +274,7 @@ public final class HandoverCore {
                 case ALONE -> alone(now);
                 case PROMOTE -> change(id -> new Request.PromoteReplica(id, step.replica()));
                 case TRANSFER -> change(id -> new Request.TransferLeader(id, step.replica()));
-                case REMOVE -> change(id -> new Request.RemoveReplica(id, step.replica()));
+                case REMOVE -> remove(step.replica(), status != null && status.leader() == step.replica());
                 case ASK, WAIT -> {
                     tell(now);
                     lookLater();
@@ -289,6 +297,11 @@ public final class HandoverCore {
             }
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
             return departure.next(status, group, fleet, paused, now);
+        }
+
+        /** A follower may lead by the time that its request arrives, which a reseat refuses. */
+        private void remove(long removed, boolean leads) {
+            change(id -> leads ? new Request.RemoveReplica(id, removed) : new Request.Reseat(id, 0, 0, removed));
         }
 
         /** The next status shows whether the change was made. */
@@ -327,10 +340,23 @@ public final class HandoverCore {
             // One of two voters may not have applied all that its group has acknowledged.
             boolean isEarly = now - untilNanos < 0
                     && (replicas.changesGroups() || replicas.others().stream().anyMatch(this::mayTakeOver));
+            boolean ends = awaited && !isEarly;
             if (!isStore) {
                 node.lastOf(replica.group());
                 leftGroup();
-            } else if (awaited && !isEarly) {
+            } else if (!keepsVote && (ends || now - untilNanos >= 0)) {
+                // A learner that is promoted from now on would be left as one of two voters.
+                keepsVote = true;
+                node.keepVote(hasStepped -> {
+                    if (ends
+                            && !hasStepped
+                            && replica.own().get().configuration().voters().size() == 1) {
+                        end(Outcome.LAST);
+                    } else {
+                        look();
+                    }
+                });
+            } else if (ends) {
                 end(Outcome.LAST);
             } else {
                 lookLater();

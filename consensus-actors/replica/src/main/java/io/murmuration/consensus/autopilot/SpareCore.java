@@ -83,6 +83,11 @@ public final class SpareCore {
         return !unfit.isEmpty();
     }
 
+    /** Returns whether the cluster has ever answered. Until then, the node is not ready. */
+    public boolean isAnswered() {
+        return known;
+    }
+
     /** Does what is due. Returns whether to call again soon, even if the members stay the same. */
     public boolean look(Fleet fleet, long nowNanos) {
         if (node.hasBegun()) {

@@ -117,6 +117,14 @@ public record Fleet(String self, List<Instance> instances, List<Address> clients
                 .anyMatch(each -> each.holds(cluster) || !each.advertisement().isTransient());
     }
 
+    /** Returns whether no live member has a replica of that cluster, and none is expected back. */
+    public boolean isDeserted(long cluster) {
+        return !hasReplicaOf(cluster)
+                && instances.stream()
+                        .map(Instance::advertisement)
+                        .allMatch(each -> each.clusterId() != cluster || each.isTransient());
+    }
+
     /** Returns the live members whose addresses the seeds list. */
     public List<Instance> listed(List<Address> seeds) {
         return instances.stream()

@@ -81,10 +81,9 @@ final class Generations implements Arbitration.Effects, ArbiterCalls.Answers, Pe
 
     /** Returns whether the files have a replica that runs next, unless the record forbids it. */
     boolean isStarting() {
-        GenerationNote note = core.note();
         return switch (core.phase()) {
             case STARTING, SERVING -> files.cluster() != 0;
-            case BUILDING, CLAIMING -> note != null && note.kind() == GenerationNote.Kind.UNCLAIMED;
+            case BUILDING, CLAIMING -> true;
             case FOUNDING, RESTORED, CLOSING, STOPPED -> false;
         };
     }

@@ -87,6 +87,16 @@ final class Handover implements HandoverCore.Node {
     }
 
     @Override
+    public void keepVote(Consumer<Boolean> then) {
+        HandoverCore.Replicas replicas = life.replicas();
+        if (replicas == null || life.stays()) {
+            then.accept(false);
+        } else {
+            replicas.keepVote(then);
+        }
+    }
+
+    @Override
     public void extended() {
         progress.run();
     }

@@ -282,11 +282,13 @@ public final class NodeLife {
     }
 
     private void keepSpares(Stay current) {
-        if (fleet.hasEnded(current.cluster())) {
+        boolean hasEnded = fleet.hasEnded(current.cluster());
+        if (hasEnded || (generations == null && current.hasMissedEnd(fleet))) {
             String cluster = Long.toHexString(current.cluster());
-            process.log(Level.WARN, "the cluster has ended, so this node starts over: cluster=" + cluster);
+            String fate = hasEnded ? "has ended" : "has gone before it answered";
+            process.log(Level.WARN, "the cluster " + fate + ", so this node starts over: cluster=" + cluster);
             stopReplicas(() -> {
-                files.setAside("Cluster " + cluster + " has ended");
+                files.setAside("Cluster " + cluster + " " + fate);
                 process.forgetCluster();
             });
         } else if (current.keepSpares(fleet)) {
@@ -631,6 +633,10 @@ public final class NodeLife {
     /** Returns whether the node has no part in the store any more. */
     boolean isOut() {
         return stage == Stage.OUT;
+    }
+
+    boolean stays() {
+        return order == Order.STAY;
     }
 
     /** Returns whether it has accepted to found a cluster that has not started here yet. */

@@ -44,6 +44,9 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
     /** 0 until the node has entered one. */
     private long cluster;
 
+    /** Whether the node was empty, and has joined as a client. */
+    private boolean hasJoined;
+
     private @Nullable SpareCore spare;
     private String notPrepared = "";
 
@@ -113,6 +116,14 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
             own.members(fleet);
         }
         input((own, now) -> own.view(discovered, now));
+    }
+
+    /**
+     * Returns whether the node has joined too late (T-7). Gossip does not tell it of a last voter
+     * that has ended before it came, while another member still had its replica.
+     */
+    boolean hasMissedEnd(Fleet fleet) {
+        return hasJoined && spare != null && !spare.isAnswered() && !replicas.hasBegun() && fleet.isDeserted(cluster);
     }
 
     /** Takes a replica or gives it up. Returns whether to call again soon. */
@@ -208,6 +219,7 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
             if (life.isTransient()) {
                 life.attempt(() -> {
                     files.becomeClient();
+                    hasJoined = true;
                     enter(joined, 0);
                 });
             } else if (cluster == 0) {

@@ -84,6 +84,6 @@ class DepartureTest {
         assertThat(stepOf(2, LEAVES, 1)).isEqualTo(new Step(Deed.TRANSFER, 1));
         assertThat(stepOf(1, LEAVES, 1).deed()).isEqualTo(Deed.WAIT);
         assertThat(stepOf(1, STAYS, 1)).isEqualTo(new Step(Deed.TRANSFER, 2));
-        assertThat(stepOf(1, LEAVES, 24)).isEqualTo(new Step(Deed.TRANSFER, 2));
+        assertThat(stepOf(1, LEAVES, 24)).isEqualTo(new Step(Deed.REMOVE, 2));
     }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
@@ -159,6 +160,11 @@ class HandoverCoreTest {
 
         @Override
         public void leaves(Stage stage) {}
+
+        @Override
+        public void keepVote(Consumer<Boolean> then) {
+            then.accept(false);
+        }
 
         @Override
         public void extended() {}

@@ -39,7 +39,13 @@ record DeployPlan(
         /** Each instance sees the list of the seeds as it was up to three seconds ago. */
         LATE_SEEDS,
         /** The nodes are not transient, but get new names all the same. */
-        LASTING
+        LASTING,
+        /** The autopilot is paused while instances stop. */
+        PAUSED,
+        /** Instances that stop have at most a second of patience. */
+        HURRIED,
+        /** Only nodes that have known a member hear that it has left, and they pass that on. */
+        UNKNOWN_DEAD
     }
 
     static final long MILLI = 1_000_000;
@@ -56,7 +62,7 @@ record DeployPlan(
     static DeployPlan draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed * 0x9E3779B97F4A7C15L + 0xDE);
         Set<Feature> features = EnumSet.noneOf(Feature.class);
-        for (Feature each : Feature.values()) {
+        for (Feature each : EnumSet.range(Feature.ZONES, Feature.LASTING)) {
             int chance = switch (each) {
                 case LASTING -> 3;
                 case ARBITER -> 18;
@@ -96,6 +102,26 @@ record DeployPlan(
             actions.add(Fault.draw(random, actions.size(), Action.RETURN, 2 * SECOND));
         }
         return new DeployPlan(seed, instances, expect, features, gossip, spread, List.copyOf(actions));
+    }
+
+    /** Returns a run without faults, in which transient instances remove their own replicas. */
+    static DeployPlan unassisted(long seed) {
+        DeployPlan drawn = draw(seed).without(Feature.LASTING);
+        SplittableRandom random = new SplittableRandom(seed);
+        Set<Feature> features = EnumSet.of(random.nextBoolean() ? Feature.PAUSED : Feature.HURRIED);
+        features.add(random.nextBoolean() ? Feature.PAUSED : Feature.HURRIED);
+        features.add(Feature.UNKNOWN_DEAD);
+        features.addAll(drawn.features);
+        // Without patience, the last voter does not wait for an heir.
+        List<Action> kinds = features.contains(Feature.HURRIED)
+                ? List.of(Action.RECREATE)
+                : List.of(Action.RECREATE, Action.SCALE, Action.BLUE_GREEN, Action.ONE_DOWN);
+        List<Fault<Action>> steps = new ArrayList<>();
+        while (steps.size() < 3) {
+            steps.add(Fault.draw(random, steps.size(), kinds.get(random.nextInt(kinds.size())), 2 * SECOND));
+        }
+        return new DeployPlan(
+                seed, drawn.instances, drawn.expect, features, drawn.gossipNanos, drawn.spreadNanos, steps);
     }
 
     boolean has(Feature feature) {

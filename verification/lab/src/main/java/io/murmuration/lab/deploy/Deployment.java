@@ -440,6 +440,10 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 .toList();
     }
 
+    boolean isPaused() {
+        return plan().has(DeployPlan.Feature.PAUSED) && pods.stream().anyMatch(pod -> pod.exists() && pod.stopping);
+    }
+
     List<Node> nodes() {
         return nodes;
     }

@@ -89,6 +89,10 @@ final class Gossip {
         Rumour rumour = new Rumour(node, new Member(id, version, state, attributes), said);
         own = rumour;
         hear(rumour);
+        spread(rumour);
+    }
+
+    private void spread(Rumour rumour) {
         for (Node other : world.nodes()) {
             if (other != node && world.troubles.connects(node.place, other.place)) {
                 int hops = world.plan().isSteady() ? 1 : 1 + node.random.nextInt(4);
@@ -107,13 +111,18 @@ final class Gossip {
     private void hear(Rumour rumour) {
         Rumour before = known.get(rumour.member().name());
         boolean isHearsay = rumour.member().name().equals(id.name()) && !rumour.equals(own);
-        if (!isHearsay && (before == null || rumour.overrides(before.member()))) {
+        boolean ignoresUnknown = world.plan().has(DeployPlan.Feature.UNKNOWN_DEAD);
+        boolean mayEnter = rumour.member().isLive() || !ignoresUnknown;
+        if (!isHearsay && (before == null ? mayEnter : rumour.overrides(before.member()))) {
             known.put(rumour.member().name(), rumour);
             digest += rumour.digest() - (before == null ? 0 : before.digest());
             missedRounds.remove(rumour.member().name());
             view = null;
             fleet = null;
             node.membersChanged();
+            if (ignoresUnknown && rumour.member().state() == MemberState.LEFT) {
+                spread(rumour);
+            }
         }
     }
 

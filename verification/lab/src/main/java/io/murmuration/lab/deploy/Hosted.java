@@ -188,6 +188,15 @@ final class Hosted implements LocalReplicas {
     }
 
     @Override
+    public void keepVote(Consumer<Boolean> then) {
+        if (node.replica == null) {
+            then.accept(false);
+        } else {
+            node.replica.pilot.keepVote(then);
+        }
+    }
+
+    @Override
     public void permitted() {
         tell((core, now) -> {});
     }

@@ -142,7 +142,8 @@ final class Node extends Host implements NodeProcess {
         note("is told to stop");
         graceNanos = world.nowNanos();
         run(() -> {
-            life.leave(Duration.ofNanos(GRACE * 4 / 5));
+            boolean isHurried = world.plan().has(DeployPlan.Feature.HURRIED);
+            life.leave(Duration.ofNanos(isHurried ? random.nextLong(SECOND) : GRACE * 4 / 5));
             long workers = random.nextLong(random.nextInt(4) == 0 ? 2 * SECOND : 20 * MILLI);
             after(
                     workers,

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 record StoreCalls(Calls calls, BooleanSupplier runs) implements GroupCalls {
 
-    /** Nothing pauses the autopilot here, but the read needs a majority. */
+    /** The pause is not in the store here, but its read needs a majority. */
     @Override
     public void readPause(Duration within, Then<String> then) {
         byte[] query = StoreCodec.encode(Op.Range.of(Bytes.of(PAUSE)));
-        calls.read(query, within.toNanos(), response -> pass(null, then));
+        calls.read(query, within.toNanos(), response -> pass(calls.host.world.isPaused() ? "" : null, then));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.murmuration.lab.simulation.SeedRun;
 import io.murmuration.lab.simulation.SeedSimulator;
 import io.murmuration.lab.simulation.Timeline;
 import java.util.LongSummaryStatistics;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,18 @@ class DeploymentSimulationTest {
                 .isEmpty();
         assertThat(report.counted()).as("seeds with writes").isGreaterThanOrEqualTo(SEEDS * 95L / 100);
         assertThat(report.missing()).isEmpty();
+    }
+
+    @Test
+    void votersHandOverAlsoWithAPausedAutopilotAndAfterTheirPatience() {
+        // A learner is promoted as the last voter ends, and an instance stops within its claim.
+        LongStream rare = LongStream.of(576, 723, 874);
+        for (long seed :
+                LongStream.concat(rare, LongStream.range(FIRST, FIRST + SEEDS)).toArray()) {
+            SeedRun run = DeployPlan.unassisted(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
     }
 
     @Test

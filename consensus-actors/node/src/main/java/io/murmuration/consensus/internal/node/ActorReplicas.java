@@ -175,6 +175,16 @@ record ActorReplicas(
     }
 
     @Override
+    public void keepVote(Consumer<Boolean> then) {
+        HostedReplica store = hosts.hosted(Coordination.STORE);
+        if (store == null) {
+            then.accept(false);
+        } else {
+            store.autopilot.tell(new AutopilotActor.KeepVote(stepped -> node.execute(() -> then.accept(stepped))));
+        }
+    }
+
+    @Override
     public void permitted() {
         hosts.tellAll(new RaftActor.Permitted());
     }

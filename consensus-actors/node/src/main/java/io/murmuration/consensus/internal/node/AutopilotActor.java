@@ -29,13 +29,16 @@ import org.slf4j.LoggerFactory;
 /** Runs the {@link AutopilotCore} of one replica. Contains no rules of its own. */
 final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> implements AutopilotCore.Node {
 
-    sealed interface Command permits Published, Answered, Wake {}
+    sealed interface Command permits Published, Answered, KeepVote, Wake {}
 
     /** An event of the store's replica on this node. */
     record Published(GroupEvent event) implements Command {}
 
     /** A call of the core has ended. */
     record Answered(Runnable input) implements Command {}
+
+    /** See {@link AutopilotCore#keepVote}. */
+    record KeepVote(Consumer<Boolean> then) implements Command {}
 
     enum Wake implements Command {
         TICK,
@@ -96,6 +99,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
         return newReceiveBuilder()
                 .onMessage(Published.class, published -> run(() -> core.published(published.event())))
                 .onMessage(Answered.class, answered -> run(answered.input()))
+                .onMessage(KeepVote.class, keep -> run(() -> core.keepVote(keep.then())))
                 .onMessageEquals(Wake.TICK, () -> run(() -> core.tick(timing.nowNanos())))
                 .onMessageEquals(Wake.MEMBERS, () -> run(core::membersChanged))
                 .onMessageEquals(Wake.LOOK, () -> run(core::wake))
