@@ -2,62 +2,47 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import java.io.IOException;
-import java.util.HashSet;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the creator of an enum from putting its default in place of a newer release's constant. The
- * default is what it returns for nonsense. Any other answer is meant, as for a former spelling.
+ * Keeps the creator of an enum from putting a default in place of a newer release's constant. No
+ * test tells a default from a former spelling, so the stored value must be that of the constant.
  */
 final class EnumDefaults {
 
-    private static final int NONSENSE = -32_123;
-
-    private interface Creation {
-        @Nullable
-        Object create() throws IOException;
-    }
-
-    /** Null until the creator was asked; empty if it has no default. */
-    private volatile @Nullable List<Object> fallback;
-
-    private final Class<?> type;
-
-    private EnumDefaults(Class<?> type) {
-        this.type = type;
-    }
+    private EnumDefaults() {}
 
     static JsonDeserializer<?> refusedIn(BeanDescription type, JsonDeserializer<?> usual) {
-        return hasCreator(type) ? new OfValues(usual, new EnumDefaults(type.getBeanClass())) : usual;
+        return hasCreator(type) ? new OfValues(usual) : usual;
     }
 
     static KeyDeserializer refusedIn(BeanDescription type, KeyDeserializer usual) {
         if (!hasCreator(type)) {
             return usual;
         }
-        EnumDefaults defaults = new EnumDefaults(type.getBeanClass());
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-                Object constant = defaults.required(usual.deserializeKey(key, context));
-                if (defaults.isDefault(constant, () -> usual.deserializeKey(Integer.toString(NONSENSE), context))
-                        && !written(Map.of(constant, true), JsonToken.FIELD_NAME)
-                                .contains(key)) {
-                    throw defaults.unknown();
+                if (usual.deserializeKey(key, context) instanceof Enum<?> constant
+                        && spells(
+                                key,
+                                constant,
+                                written(Map.of(constant, true)).fieldNames().next())) {
+                    return constant;
                 }
-                return constant;
+                throw unknown(type.getBeanClass());
             }
         };
     }
@@ -66,98 +51,70 @@ final class EnumDefaults {
         return type.getFactoryMethods().stream().anyMatch(each -> each.hasAnnotation(JsonCreator.class));
     }
 
-    private Object required(@Nullable Object constant) {
-        if (constant == null) {
-            throw unknown();
-        }
-        return constant;
+    /** Codes of one letter may differ only in their case. */
+    private static boolean spells(String stored, Enum<?> constant, String written) {
+        return stored.equals(written)
+                || stored.equals(constant.name())
+                || (stored.length() > 1 && stored.equalsIgnoreCase(written));
     }
 
-    private boolean isDefault(Object constant, Creation fromNonsense) {
-        List<Object> known = fallback;
-        if (known == null) {
-            try {
-                known = Stream.ofNullable(fromNonsense.create()).toList();
-            } catch (IOException | RuntimeException refused) {
-                known = List.of();
-            }
-            fallback = known;
-        }
-        return known.contains(constant);
+    private static IllegalArgumentException unknown(Class<?> type) {
+        return new IllegalArgumentException("no constant of " + type.getName()
+                + " is written as the stored one: wait for the release that has it, or keep a former constant");
     }
 
-    private IllegalArgumentException unknown() {
-        return new IllegalArgumentException(
-                "the creator of " + type.getName() + " has only its default for the stored constant");
-    }
-
-    private static Set<String> written(Object value, @Nullable JsonToken kind) throws IOException {
-        try (TokenBuffer json = new TokenBuffer(null, false)) {
-            JsonPayloads.write(value, json);
-            return textsOf(json, kind);
-        }
-    }
-
-    /** @param kind null for all plain values */
-    private static Set<String> textsOf(TokenBuffer json, @Nullable JsonToken kind) throws IOException {
-        Set<String> texts = new HashSet<>();
-        try (JsonParser in = json.asParser()) {
-            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-                if (kind == null ? token.isScalarValue() : token == kind) {
-                    texts.add(in.getText());
-                }
-            }
-        }
-        return texts;
+    private static JsonNode written(Object value) throws IOException {
+        return JsonPayloads.treeOf(new String(WrittenObjects.write(value, List.of()), StandardCharsets.UTF_8));
     }
 
     private static final class OfValues extends DelegatingDeserializer {
 
         private static final long serialVersionUID = 1;
 
-        private final EnumDefaults defaults;
-
-        OfValues(JsonDeserializer<?> creator, EnumDefaults defaults) {
+        OfValues(JsonDeserializer<?> creator) {
             super(creator);
-            this.defaults = defaults;
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> creator) {
-            return new OfValues(creator, defaults);
+            return new OfValues(creator);
         }
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            TokenBuffer stored = context.bufferForInputBuffering(json).deserialize(json, context);
-            Object constant = defaults.required(read(stored, context));
-            if (defaults.isDefault(constant, () -> read(nonsenseLike(stored), context))
-                    && !written(constant, null).containsAll(textsOf(stored, null))) {
-                throw defaults.unknown();
+            JsonNode stored = JsonPayloads.treeOf(Field.read("", json).json());
+            if (read(stored, context) instanceof Enum<?> constant && isOf(stored, constant, context)) {
+                return constant;
             }
-            return constant;
+            throw unknown(handledType());
         }
 
-        private @Nullable Object read(TokenBuffer json, DeserializationContext context) throws IOException {
-            try (JsonParser in = json.asParserOnFirstToken()) {
-                return super.deserialize(in, context);
+        @SuppressWarnings("EnumOrdinal") // A field with the shape NUMBER has it.
+        private boolean isOf(JsonNode stored, Enum<?> constant, DeserializationContext context) throws IOException {
+            JsonNode written = written(constant);
+            if (stored.isValueNode()) {
+                return spells(stored.asText(), constant, written.asText())
+                        || (stored.isInt() && !written.isNumber() && stored.intValue() == constant.ordinal());
             }
-        }
-
-        private static TokenBuffer nonsenseLike(TokenBuffer json) throws IOException {
-            TokenBuffer out = new TokenBuffer(null, false);
-            try (JsonParser in = json.asParser()) {
-                for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-                    if (token.isNumeric()) {
-                        out.writeNumber(NONSENSE);
-                    } else if (token == JsonToken.VALUE_STRING) {
-                        out.writeString(Integer.toString(NONSENSE));
-                    } else {
-                        out.copyCurrentEvent(in);
-                    }
+            if (stored.equals(written) || !(stored instanceof ObjectNode differing)) {
+                return stored.equals(written);
+            }
+            // A field such as a label may differ, if the creator chooses no constant by it.
+            differing.properties().removeIf(each -> each.getValue().equals(written.get(each.getKey())));
+            Object[] all = constant.getDeclaringClass().getEnumConstants();
+            for (Object each : all) {
+                if (!(written(each) instanceof ObjectNode own) || !each.equals(read(own.setAll(differing), context))) {
+                    return false;
                 }
             }
-            return out;
+            return all.length > 1;
+        }
+
+        private @Nullable Object read(JsonNode json, DeserializationContext context) throws IOException {
+            try (JsonParser in = json.traverse(context.getParser().getCodec())) {
+                in.nextToken();
+                return super.deserialize(in, context);
+            }
         }
     }
 }

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
@@ -53,6 +54,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -72,6 +74,8 @@ final class StateReader {
             .annotationIntrospector(classes)
             // A deserializer that reads its value through the parser's codec would fail.
             .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            // A getter may return a new collection, which would swallow the stored elements.
+            .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
             .addModules(JsonPayloads.modules())
             .addModule(new SimpleModule("NotingUnknown").setDeserializerModifier(new ReportingUnknown()))
             .addHandler(new NotingUnknown())
@@ -300,10 +304,14 @@ final class StateReader {
             OwnFormats.requireWhole(creator.getArrayDelegateType(config), bean.getBeanClass());
             // Jackson would also skip the names of getters and of ignored fields, which another
             // release may store.
-            BeanDeserializerBase reader = fields.withByNameInclusion(
-                    config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo())
-                            .findIgnoredForDeserialization(),
-                    null);
+            Set<String> skipped =
+                    new HashSet<>(config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo())
+                            .findIgnoredForDeserialization());
+            JsonTypeInfo id = bean.getClassAnnotations().get(JsonTypeInfo.class);
+            if (id != null && id.include() == JsonTypeInfo.As.EXISTING_PROPERTY && !fields.hasProperty(id.property())) {
+                skipped.add(id.property());
+            }
+            BeanDeserializerBase reader = fields.withByNameInclusion(skipped, null);
             return reportsEarly(reader) ? new Built(reader) : reader;
         }
 
@@ -311,7 +319,7 @@ final class StateReader {
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
             AnnotatedMethod build = reader.getBuildMethod();
-            Set<String> notStored = notStoredOf(build == null ? bean.getBeanClass() : build.getRawReturnType());
+            Set<String> notStored = notStoredOf(build == null ? bean.getBeanClass() : build.getRawReturnType(), reader);
             notStored.forEach(name -> reader.removeProperty(PropertyName.construct(name)));
             ValueInstantiator creator = reader.getValueInstantiator();
             if (creator != null && (creator.canCreateUsingDelegate() || !notStored.isEmpty())) {
@@ -350,8 +358,8 @@ final class StateReader {
                 || (hasExternalId && reader.getValueInstantiator().canCreateFromObjectWith());
     }
 
-    /** Returns the fields of a class that its JSON leaves out. */
-    private static Set<String> notStoredOf(Class<?> type) {
+    /** Returns the names under which a reader would take fields that the JSON leaves out. */
+    private static Set<String> notStoredOf(Class<?> type, BeanDeserializerBuilder reader) {
         Set<String> names = Copies.fieldsOf(type)
                 .filter(each -> !Libraries.isOfJdk(each.getDeclaringClass()))
                 .filter(each -> Modifier.isTransient(each.getModifiers())
@@ -359,10 +367,19 @@ final class StateReader {
                         || each.getType().isAnnotationPresent(JsonIgnoreType.class))
                 .map(each -> each.getName())
                 .collect(Collectors.toCollection(HashSet::new));
-        if (!names.isEmpty()) {
-            names.removeIf(name -> JsonPayloads.writtenOf(type).contains(name) && !hasIgnoredType(type, name));
-        }
+        List<String> letters = names.stream().map(StateReader::lettersOf).toList();
+        reader.getProperties().forEachRemaining(each -> {
+            if (letters.contains(lettersOf(each.getName()))) {
+                names.add(each.getName());
+            }
+        });
+        names.removeIf(name -> JsonPayloads.writtenOf(type).contains(name) && !hasIgnoredType(type, name));
         return names;
+    }
+
+    /** Returns what a naming strategy leaves of a name. */
+    private static String lettersOf(String name) {
+        return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
     }
 
     private static boolean hasIgnoredType(Class<?> type, String name) {

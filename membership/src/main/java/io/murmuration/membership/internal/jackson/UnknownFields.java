@@ -167,7 +167,14 @@ final class UnknownFields {
                 throw notWhole(fields.get(0).name());
             }
         });
-        requireNoneMerged(places, after.keySet());
+        try {
+            if (byObject.keySet().stream()
+                    .anyMatch(each -> !isRoot(each) && !filledOf(each).isEmpty())) {
+                requireNoneMerged(places, before.keySet(), after.keySet());
+            }
+        } catch (StackOverflowError cycle) {
+            throw new IllegalArgumentException("the hashCode of an element does not end", cycle);
+        }
         List<List<Field>> added = places.stream()
                 .map(each -> byObject.getOrDefault(inherits && each.equals(top) ? root : each.value, List.of()))
                 .toList();
@@ -185,36 +192,49 @@ final class UnknownFields {
      * Refuses that an object goes while an element stays that differs from it only in unknown
      * fields. A set, {@code distinct} or {@code remove} may have taken one for the other.
      */
-    private void requireNoneMerged(List<Place> places, Set<Object> staying) throws IOException {
-        List<Object> gone = Stream.concat(stored.stream().map(each -> each.value), elements.stream())
-                .filter(each -> each != null && !staying.contains(each))
+    private void requireNoneMerged(List<Place> places, Set<Object> before, Set<Object> after) throws IOException {
+        List<Object> gone = Stream.concat(before.stream(), elements.stream())
+                .filter(each -> each != null && !isRoot(each) && !after.contains(each))
                 .toList();
         Set<Class<?>> classes = gone.stream().map(Object::getClass).collect(Collectors.toSet());
-        Map<Class<?>, Map<ByteBuffer, Set<List<List<Field>>>>> twins = new HashMap<>();
+        Map<Object, List<Object>> twins = new HashMap<>();
         for (Place each : places) {
             Object element = each.value;
-            if (each.isElement && element != null && classes.contains(element.getClass())) {
-                twins.computeIfAbsent(element.getClass(), first -> new HashMap<>())
-                        .computeIfAbsent(knownOf(element), first -> new HashSet<>())
-                        .add(filledIn(element));
+            if (each.isElement && element != null && before.contains(element) && classes.contains(element.getClass())) {
+                for (Object key : keysOf(element)) {
+                    twins.computeIfAbsent(key, first -> new ArrayList<>(1)).add(element);
+                }
             }
         }
+        Set<Class<?>> staying = new HashSet<>();
+        twins.values().forEach(equal -> staying.add(equal.get(0).getClass()));
         for (Object each : gone) {
-            var ofClass = twins.get(each.getClass());
-            var ofTwins = ofClass == null ? null : ofClass.get(knownOf(each));
-            if (ofTwins != null && !ofTwins.contains(filledIn(each))) {
-                throw notWhole(Stream.concat(Stream.of(filledIn(each)), ofTwins.stream())
-                        .flatMap(List::stream)
-                        .flatMap(List::stream)
-                        .findFirst()
-                        .orElseThrow()
-                        .name());
+            for (Object key : staying.contains(each.getClass()) ? keysOf(each) : List.of()) {
+                for (Object twin : twins.getOrDefault(key, List.of())) {
+                    requireSame(filledIn(each), filledIn(twin));
+                }
+                // They are all the same, so one stands for them from now on.
+                twins.computeIfPresent(key, (same, equal) -> List.of(equal.get(0)));
             }
         }
     }
 
-    private static ByteBuffer knownOf(Object value) throws IOException {
-        return ByteBuffer.wrap(WrittenObjects.write(value, List.of()));
+    /** A sorted set does not ask {@code equals}, so equal JSON counts too. */
+    private static List<Object> keysOf(Object value) throws IOException {
+        return value instanceof Comparable
+                ? List.of(value, List.of(value.getClass(), ByteBuffer.wrap(WrittenObjects.write(value, List.of()))))
+                : List.of(value);
+    }
+
+    private static void requireSame(List<List<Field>> one, List<List<Field>> other) {
+        if (!one.equals(other)) {
+            Stream.concat(one.stream(), other.stream())
+                    .flatMap(List::stream)
+                    .findFirst()
+                    .ifPresent(field -> {
+                        throw notWhole(field.name());
+                    });
+        }
     }
 
     /** Returns the filled fields of an object and of each object within it. */

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         final int index;
         final boolean isRoot;
 
-        /** Whether it is in an array, perhaps within an object that only names its class. */
+        /** Whether it is in an array or map, perhaps within an object that only names its class. */
         final boolean isElement;
 
         /** The nearest object around it, and the field of that in which it is. */
@@ -65,7 +66,9 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         Place(int index, JsonStreamContext around, @Nullable Place open) {
             this.index = index;
             isRoot = around.inRoot();
-            isElement = around.inArray() || (open != null && open.isElement && around.getCurrentValue() == null);
+            isElement = around.inArray()
+                    || around.getCurrentValue() instanceof Map
+                    || (open != null && open.isElement && around.getCurrentValue() == null);
             owner = open;
             JsonStreamContext field = around;
             while (field.inArray()) {

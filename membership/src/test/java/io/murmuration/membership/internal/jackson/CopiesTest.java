@@ -279,13 +279,17 @@ class CopiesTest {
         }
     }
 
-    static class WithoutSetter {
+    static class Appending {
         @JsonIgnore
         final List<String> names = new ArrayList<>(List.of("default"));
 
         @JsonProperty
         List<String> getValue() {
             return names;
+        }
+
+        void setValue(List<String> more) {
+            names.addAll(more);
         }
     }
 
@@ -509,7 +513,7 @@ class CopiesTest {
                 Arguments.of(new Accessors().setValue(5L), "with its class"),
                 Arguments.of(new Buffered(ByteBuffer.allocate(8).putInt(1)), "position"),
                 Arguments.of(new Dated(java.sql.Date.valueOf("2027-01-01")), "with its class"),
-                Arguments.of(new WithoutSetter(), "2 of its 1"),
+                Arguments.of(new Appending(), "2 of its 1"),
                 Arguments.of(new Hiding().with("of the superclass"), "not equal"),
                 Arguments.of(new Tasks(new PriorityQueue<>()), "declare it as java.util.PriorityQueue"),
                 Arguments.of(new Plain(new TreeMap<>()), "declare it as java.util.SortedMap"),

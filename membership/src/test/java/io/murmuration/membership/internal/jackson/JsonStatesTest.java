@@ -32,6 +32,7 @@ import io.murmuration.membership.UnreadablePayloadException;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -204,6 +205,30 @@ class JsonStatesTest {
         assertThat(save(Sold.class, sold.formatted(euro, euro), Sold::all)).isEqualTo(sold.formatted("", euro));
     }
 
+    record Pizza(Set<String> toppings) {}
+
+    record Oven(Map<String, Pizza> shelves) {}
+
+    @Test
+    void theyAreTwinsIfTheyAreEqualAndAnyOneOfThemDiffers() {
+        String ann = "{'toppings':['ham','egg'],'for':'ann'}";
+        String stored = "{'shelves':{'a':" + ann + ",'b':{'toppings':['egg','ham'],'for':'bob'},'c':" + ann + "}}";
+
+        assertThatThrownBy(() -> save(Oven.class, stored, was -> {
+                    was.shelves().values().remove(was.shelves().get("b"));
+                    return was;
+                }))
+                .hasMessageContaining("'for'");
+    }
+
+    record Totals(int count) {
+
+        @JsonProperty
+        List<Integer> total() {
+            return new ArrayList<>();
+        }
+    }
+
     static final class Summed {
         int count;
 
@@ -223,8 +248,8 @@ class JsonStatesTest {
 
     @Test
     void aGetterThatWouldOverwriteTheFieldOfAnotherReleaseIsRefused() {
-        for (Class<?> type : List.of(Summed.class, Doubled.class)) {
-            assertThatThrownBy(() -> save(type, "{'count':1,'total':80}", was -> was))
+        for (Class<?> type : List.of(Summed.class, Doubled.class, Totals.class)) {
+            assertThatThrownBy(() -> save(type, "{'count':1,'total':[80]}", was -> was))
                     .hasMessageContaining("[total] are written, but never read");
         }
     }
@@ -345,9 +370,14 @@ class JsonStatesTest {
     static final class Constructed {
         final int count;
         final transient int total;
+        final transient int grandTotal;
 
         @JsonCreator
-        Constructed(@JsonProperty("count") int count, @JsonProperty("total") int total) {
+        Constructed(
+                @JsonProperty("count") int count,
+                @JsonProperty("total") int total,
+                @JsonProperty("grand_total") int grandTotal) {
+            this.grandTotal = grandTotal;
             this.count = count;
             this.total = total;
         }
@@ -385,7 +415,7 @@ class JsonStatesTest {
 
     @Test
     void alsoIfItsConstructorOrBuilderWouldTakeIt() {
-        String stored = "{'count':1,'total':80,'label':'x'}";
+        String stored = "{'count':1,'total':80,'grand_total':90,'label':'x'}";
 
         assertThat(save(Constructed.class, stored, was -> was)).isEqualTo(stored);
         assertThat(save(Assembled.class, stored, was -> was)).isEqualTo(stored);
@@ -451,8 +481,31 @@ class JsonStatesTest {
         String stored = "{'all':[{'share':0.20},{'share':0.00}]}";
 
         assertThat(save(Rates.class, stored, was -> was)).isEqualTo(stored);
+        assertThat(save(Rates.class, stored.replace("0.00", "0.00,'label':'none'"), was -> was))
+                .isEqualTo(stored);
         assertThatThrownBy(() -> save(Rates.class, stored.replace("0.20", "0.30"), was -> was))
                 .isInstanceOf(UnreadablePayloadException.class);
+    }
+
+    enum Level {
+        LOW,
+        HIGH;
+
+        @JsonValue
+        int code() {
+            return this == LOW ? 0 : 1;
+        }
+
+        @JsonCreator
+        static Level of(byte code) {
+            return code <= 0 ? LOW : HIGH;
+        }
+    }
+
+    @Test
+    void theNearestConstantReplacesNoNewerOne() {
+        assertThat(save(Level.class, "1", was -> was)).isEqualTo("1");
+        assertThatThrownBy(() -> save(Level.class, "2", was -> was)).isInstanceOf(UnreadablePayloadException.class);
     }
 
     enum Status {
