@@ -147,6 +147,10 @@ public final class Departure {
         }
         if (step.deed() != Deed.NOTHING) {
             settledIndex = 0;
+            if (step.deed() == Deed.ALONE && nowNanos - untilNanos > 0) {
+                // The node still runs, so an heir may yet be promoted. That handover gets its time.
+                untilNanos = nowNanos;
+            }
             return step.deed() != Deed.ALONE && isOver(nowNanos) ? STOP : step;
         }
         // A joint configuration needs its former voters until the entry that ends it is applied.

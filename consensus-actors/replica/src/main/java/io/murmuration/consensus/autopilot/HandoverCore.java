@@ -340,26 +340,24 @@ public final class HandoverCore {
             // One of two voters may not have applied all that its group has acknowledged.
             boolean isEarly = now - untilNanos < 0
                     && (replicas.changesGroups() || replicas.others().stream().anyMatch(this::mayTakeOver));
-            boolean ends = awaited && !isEarly;
             if (!isStore) {
                 node.lastOf(replica.group());
                 leftGroup();
-            } else if (!keepsVote && (ends || now - untilNanos >= 0)) {
+            } else if (!awaited || isEarly) {
+                lookLater();
+            } else if (keepsVote) {
+                end(Outcome.LAST);
+            } else {
                 // A learner that is promoted from now on would be left as one of two voters.
                 keepsVote = true;
                 node.keepVote(hasStepped -> {
-                    if (ends
-                            && !hasStepped
+                    if (!hasStepped
                             && replica.own().get().configuration().voters().size() == 1) {
                         end(Outcome.LAST);
                     } else {
                         look();
                     }
                 });
-            } else if (ends) {
-                end(Outcome.LAST);
-            } else {
-                lookLater();
             }
         }
 

@@ -45,6 +45,24 @@ class HandoverCoreTest {
         assertThat(new Leaver(false, NEVER, NEVER).leave()).isEqualTo("STAYS at 5 s");
     }
 
+    @Test
+    void anHeirMayBePromotedAfterItsPatienceUntilItsWorkersHaveEnded() {
+        Leaver leaver = new Leaver(false, 0, 0);
+        HandoverCore core = new HandoverCore(leaver, new Goal(3, SECOND, true, List.of()), Duration.ofSeconds(1));
+        core.begin(0);
+        while (leaver.now < 10 * SECOND) {
+            leaver.due.remove().run();
+        }
+        assertThat(leaver.keepsVote).isFalse();
+
+        core.await();
+        while (leaver.ended.isEmpty()) {
+            leaver.due.remove().run();
+        }
+
+        assertThat(leaver.keepsVote).isTrue();
+    }
+
     /** A node with the store and one other group, each of which it takes over at some second. */
     private static final class Leaver implements HandoverCore.Node, HandoverCore.Replicas, GroupCalls {
         private final boolean hasArbiter;
@@ -52,6 +70,7 @@ class HandoverCoreTest {
         private final long otherSecond;
         private final ArrayDeque<Runnable> due = new ArrayDeque<>();
         private long now;
+        private boolean keepsVote;
         private String ended = "";
 
         Leaver(boolean hasArbiter, long storeSecond, long otherSecond) {
@@ -163,6 +182,7 @@ class HandoverCoreTest {
 
         @Override
         public void keepVote(Consumer<Boolean> then) {
+            keepsVote = true;
             then.accept(false);
         }
 
