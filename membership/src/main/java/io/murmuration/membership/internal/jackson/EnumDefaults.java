@@ -2,6 +2,7 @@ package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -9,11 +10,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class EnumDefaults {
 
+    private static final Pattern DIGITS = Pattern.compile(" *[0-9]+ *");
+
     private EnumDefaults() {}
 
     static JsonDeserializer<?> refusedIn(BeanDescription type, JsonDeserializer<?> usual) {
-        return hasCreator(type) ? new OfValues(usual) : usual;
+        return new OfValues(usual, hasCreator(type));
     }
 
     static KeyDeserializer refusedIn(BeanDescription type, KeyDeserializer usual) {
@@ -39,7 +41,9 @@ final class EnumDefaults {
                         && spells(
                                 key,
                                 constant,
-                                written(Map.of(constant, true)).fieldNames().next())) {
+                                JsonPayloads.treeOf(Map.of(constant, true))
+                                        .fieldNames()
+                                        .next())) {
                     return constant;
                 }
                 throw unknown(type.getBeanClass());
@@ -51,39 +55,43 @@ final class EnumDefaults {
         return type.getFactoryMethods().stream().anyMatch(each -> each.hasAnnotation(JsonCreator.class));
     }
 
-    /** Codes of one letter may differ only in their case. */
+    /** A field may ask for the name or the text of its constant. */
     private static boolean spells(String stored, Enum<?> constant, String written) {
-        return stored.equals(written)
-                || stored.equals(constant.name())
-                || (stored.length() > 1 && stored.equalsIgnoreCase(written));
+        return stored.equals(written) || stored.equals(constant.name()) || stored.equals(constant.toString());
     }
 
     private static IllegalArgumentException unknown(Class<?> type) {
         return new IllegalArgumentException("no constant of " + type.getName()
-                + " is written as the stored one: wait for the release that has it, or keep a former constant");
-    }
-
-    private static JsonNode written(Object value) throws IOException {
-        return JsonPayloads.treeOf(new String(WrittenObjects.write(value, List.of()), StandardCharsets.UTF_8));
+                + " is written as the stored one: wait for the release that has it, or keep its former form");
     }
 
     private static final class OfValues extends DelegatingDeserializer {
 
         private static final long serialVersionUID = 1;
 
-        OfValues(JsonDeserializer<?> creator) {
+        private final boolean hasCreator;
+
+        OfValues(JsonDeserializer<?> creator, boolean hasCreator) {
             super(creator);
+            this.hasCreator = hasCreator;
         }
 
         @Override
         protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> creator) {
-            return new OfValues(creator);
+            return new OfValues(creator, hasCreator);
         }
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            JsonNode stored = JsonPayloads.treeOf(Field.read("", json).json());
-            if (read(stored, context) instanceof Enum<?> constant && isOf(stored, constant, context)) {
+            // Jackson itself takes an unknown text of digits for an ordinal.
+            if (!hasCreator
+                    && !(json.hasToken(JsonToken.VALUE_STRING)
+                            && DIGITS.matcher(json.getText()).matches())) {
+                return super.deserialize(json, context);
+            }
+            TokenBuffer stored = context.bufferForInputBuffering(json).deserialize(json, context);
+            if (read(stored.asParser(), context) instanceof Enum<?> constant
+                    && isOf(JsonPayloads.treeOf(stored), constant, context)) {
                 return constant;
             }
             throw unknown(handledType());
@@ -91,7 +99,7 @@ final class EnumDefaults {
 
         @SuppressWarnings("EnumOrdinal") // A field with the shape NUMBER has it.
         private boolean isOf(JsonNode stored, Enum<?> constant, DeserializationContext context) throws IOException {
-            JsonNode written = written(constant);
+            JsonNode written = JsonPayloads.treeOf(constant);
             if (stored.isValueNode()) {
                 return spells(stored.asText(), constant, written.asText())
                         || (stored.isInt() && !written.isNumber() && stored.intValue() == constant.ordinal());
@@ -101,17 +109,30 @@ final class EnumDefaults {
             }
             // A field such as a label may differ, if the creator chooses no constant by it.
             differing.properties().removeIf(each -> each.getValue().equals(written.get(each.getKey())));
-            Object[] all = constant.getDeclaringClass().getEnumConstants();
-            for (Object each : all) {
-                if (!(written(each) instanceof ObjectNode own) || !each.equals(read(own.setAll(differing), context))) {
-                    return false;
+            int others = 0;
+            for (Object each : constant.getDeclaringClass().getEnumConstants()) {
+                if (!each.equals(constant)
+                        && JsonPayloads.treeOf(each) instanceof ObjectNode own
+                        && gives(own, each, context)) {
+                    if (!gives(own.setAll(differing), each, context)) {
+                        return false;
+                    }
+                    others++;
                 }
             }
-            return all.length > 1;
+            return others > 0;
         }
 
-        private @Nullable Object read(JsonNode json, DeserializationContext context) throws IOException {
-            try (JsonParser in = json.traverse(context.getParser().getCodec())) {
+        private boolean gives(JsonNode json, Object constant, DeserializationContext context) {
+            try {
+                return constant.equals(read(json.traverse(context.getParser().getCodec()), context));
+            } catch (IOException | RuntimeException refused) {
+                return false;
+            }
+        }
+
+        private @Nullable Object read(JsonParser in, DeserializationContext context) throws IOException {
+            try (in) {
                 in.nextToken();
                 return super.deserialize(in, context);
             }

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -167,11 +168,16 @@ public final class JsonPayloads<T> {
         MAPPER.writeValue(to, value);
     }
 
-    /** Numbers keep all their digits. */
-    static JsonNode treeOf(String json) throws IOException {
+    /** Returns the JSON of a value without the id of its class. Numbers keep all their digits. */
+    static JsonNode treeOf(Object value) throws IOException {
+        ByteArrayOutputStream json = new ByteArrayOutputStream();
+        SerializerProvider serializers = MAPPER.getSerializerProviderInstance();
+        try (JsonGenerator out = generator(json)) {
+            serializers.findValueSerializer(value.getClass(), null).serialize(value, out, serializers);
+        }
         return MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                 .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                .readTree(json);
+                .readTree(json.toByteArray());
     }
 
     static boolean isConstant(Object value) {

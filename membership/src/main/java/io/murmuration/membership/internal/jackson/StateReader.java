@@ -32,6 +32,7 @@ import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
@@ -54,9 +55,10 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +70,9 @@ import org.jspecify.annotations.Nullable;
 final class StateReader {
 
     private static final ThreadLocal<UnknownFields> UNKNOWN = new ThreadLocal<>();
+
+    /** By class: the properties that may fill a cache, or be the former names of stored fields. */
+    private final Map<Class<?>, Set<String>> onlyRead = new ConcurrentHashMap<>();
 
     private final KeepingUnknown classes = new KeepingUnknown();
     private final JsonMapper mapper = JsonPayloads.builder()
@@ -259,13 +264,18 @@ final class StateReader {
         }
     }
 
-    private static final class NotingUnknown extends DeserializationProblemHandler {
+    private final class NotingUnknown extends DeserializationProblemHandler {
 
         @Override
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser json, JsonDeserializer<?> of, Object bean, String name)
                 throws IOException {
             Field field = Field.read(name, json);
+            if (!field.isNull()
+                    && onlyRead.getOrDefault(of.handledType(), Set.of()).contains(name)) {
+                throw new IllegalArgumentException("this release would read the field '" + name
+                        + "', but not store it again: keep it as a plain field, or wait for the release that does");
+            }
             if (of instanceof BuilderBasedDeserializer
                     || (bean instanceof Class<?> type && type == UNKNOWN.get().building)) {
                 UNKNOWN.get().ofBuilders.add(field);
@@ -289,7 +299,7 @@ final class StateReader {
         }
     }
 
-    private static final class ReportingUnknown extends BeanDeserializerModifier {
+    private final class ReportingUnknown extends BeanDeserializerModifier {
 
         private static final long serialVersionUID = 1;
 
@@ -319,7 +329,13 @@ final class StateReader {
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
             AnnotatedMethod build = reader.getBuildMethod();
-            Set<String> notStored = notStoredOf(build == null ? bean.getBeanClass() : build.getRawReturnType(), reader);
+            Class<?> type = build == null ? bean.getBeanClass() : build.getRawReturnType();
+            Set<String> notStored = notStoredOf(type);
+            if (!notStored.isEmpty()) {
+                Set<String> names = onlyReadOf(type, reader, config);
+                onlyRead.put(bean.getBeanClass(), names);
+                notStored.addAll(names);
+            }
             notStored.forEach(name -> reader.removeProperty(PropertyName.construct(name)));
             ValueInstantiator creator = reader.getValueInstantiator();
             if (creator != null && (creator.canCreateUsingDelegate() || !notStored.isEmpty())) {
@@ -358,8 +374,8 @@ final class StateReader {
                 || (hasExternalId && reader.getValueInstantiator().canCreateFromObjectWith());
     }
 
-    /** Returns the names under which a reader would take fields that the JSON leaves out. */
-    private static Set<String> notStoredOf(Class<?> type, BeanDeserializerBuilder reader) {
+    /** Returns the fields of a class that its JSON leaves out. */
+    private static Set<String> notStoredOf(Class<?> type) {
         Set<String> names = Copies.fieldsOf(type)
                 .filter(each -> !Libraries.isOfJdk(each.getDeclaringClass()))
                 .filter(each -> Modifier.isTransient(each.getModifiers())
@@ -367,19 +383,25 @@ final class StateReader {
                         || each.getType().isAnnotationPresent(JsonIgnoreType.class))
                 .map(each -> each.getName())
                 .collect(Collectors.toCollection(HashSet::new));
-        List<String> letters = names.stream().map(StateReader::lettersOf).toList();
-        reader.getProperties().forEachRemaining(each -> {
-            if (letters.contains(lettersOf(each.getName()))) {
-                names.add(each.getName());
-            }
-        });
         names.removeIf(name -> JsonPayloads.writtenOf(type).contains(name) && !hasIgnoredType(type, name));
         return names;
     }
 
-    /** Returns what a naming strategy leaves of a name. */
-    private static String lettersOf(String name) {
-        return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
+    /** Returns the properties that the code of a class takes, and that its JSON leaves out. */
+    private static Set<String> onlyReadOf(Class<?> type, BeanDeserializerBuilder reader, DeserializationConfig config) {
+        Set<String> names = new HashSet<>();
+        reader.getProperties().forEachRemaining(each -> {
+            if (!each.isIgnorable() && !(each.getMember() instanceof AnnotatedField)) {
+                names.add(each.getName());
+            }
+        });
+        names.removeAll(JsonPayloads.writtenOf(type));
+        JsonTypeInfo id =
+                config.introspectClassAnnotations(type).getClassAnnotations().get(JsonTypeInfo.class);
+        if (id != null) {
+            names.remove(id.property());
+        }
+        return names;
     }
 
     private static boolean hasIgnoredType(Class<?> type, String name) {

@@ -7,7 +7,6 @@ import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Place;
 import io.murmuration.security.text.ShownText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -71,6 +70,12 @@ final class UnknownFields {
     /** The elements that were read, of which a constructor may drop some. */
     private final List<Object> elements = new ArrayList<>(0);
 
+    /**
+     * The objects that were read as equal, but differ in such fields. None may go, since a set or
+     * {@code remove} may have taken it for another.
+     */
+    private final IdentityHashMap<Object, Field> twins = new IdentityHashMap<>(2);
+
     private final List<Creation> creations = new ArrayList<>(0);
     private @Nullable Object root;
     private List<Place> stored = List.of();
@@ -119,15 +124,17 @@ final class UnknownFields {
         root = state;
         try {
             stored = WrittenObjects.placesIn(state);
+            Set<Object> written = byValue(stored).keySet();
+            for (Creation each : creations) {
+                // A wrapper is written as the object that it was made from, which keeps its fields.
+                if (byObject.containsKey(each.from()) && !written.contains(each.from())) {
+                    byObject.remove(each.from()).forEach(field -> add(each.to(), field));
+                }
+            }
+            findTwins(written);
         } catch (IOException unwritable) {
             // Then none is found, and no next state is written.
-        }
-        IdentityHashMap<Object, List<Place>> written = byValue(stored);
-        for (Creation each : creations) {
-            // A wrapper is written as the object that it was made from, which keeps its fields.
-            if (byObject.containsKey(each.from()) && !written.containsKey(each.from())) {
-                byObject.remove(each.from()).forEach(field -> add(each.to(), field));
-            }
+            stored = List.of();
         }
     }
 
@@ -167,14 +174,11 @@ final class UnknownFields {
                 throw notWhole(fields.get(0).name());
             }
         });
-        try {
-            if (byObject.keySet().stream()
-                    .anyMatch(each -> !isRoot(each) && !filledOf(each).isEmpty())) {
-                requireNoneMerged(places, before.keySet(), after.keySet());
+        twins.forEach((twin, field) -> {
+            if (!after.containsKey(twin)) {
+                throw notWhole(field.name());
             }
-        } catch (StackOverflowError cycle) {
-            throw new IllegalArgumentException("the hashCode of an element does not end", cycle);
-        }
+        });
         List<List<Field>> added = places.stream()
                 .map(each -> byObject.getOrDefault(inherits && each.equals(top) ? root : each.value, List.of()))
                 .toList();
@@ -188,60 +192,32 @@ final class UnknownFields {
                 .toList();
     }
 
-    /**
-     * Refuses that an object goes while an element stays that differs from it only in unknown
-     * fields. A set, {@code distinct} or {@code remove} may have taken one for the other.
-     */
-    private void requireNoneMerged(List<Place> places, Set<Object> before, Set<Object> after) throws IOException {
-        List<Object> gone = Stream.concat(before.stream(), elements.stream())
-                .filter(each -> each != null && !isRoot(each) && !after.contains(each))
-                .toList();
-        Set<Class<?>> classes = gone.stream().map(Object::getClass).collect(Collectors.toSet());
-        Map<Object, List<Object>> twins = new HashMap<>();
-        for (Place each : places) {
-            Object element = each.value;
-            if (each.isElement && element != null && before.contains(element) && classes.contains(element.getClass())) {
-                for (Object key : keysOf(element)) {
-                    twins.computeIfAbsent(key, first -> new ArrayList<>(1)).add(element);
-                }
+    private void findTwins(Set<Object> written) throws IOException {
+        List<Place> read = new ArrayList<>(stored);
+        Set<Class<?>> classes = written.stream().map(Object::getClass).collect(Collectors.toSet());
+        for (Object each : elements) {
+            if (each != null && !written.contains(each) && classes.contains(each.getClass())) {
+                read.addAll(WrittenObjects.placesIn(each));
             }
         }
-        Set<Class<?>> staying = new HashSet<>();
-        twins.values().forEach(equal -> staying.add(equal.get(0).getClass()));
-        for (Object each : gone) {
-            for (Object key : staying.contains(each.getClass()) ? keysOf(each) : List.of()) {
-                for (Object twin : twins.getOrDefault(key, List.of())) {
-                    requireSame(filledIn(each), filledIn(twin));
-                }
-                // They are all the same, so one stands for them from now on.
-                twins.computeIfPresent(key, (same, equal) -> List.of(equal.get(0)));
+        Map<List<?>, List<Object>> alike = new HashMap<>();
+        for (Place each : read) {
+            Object value = each.value;
+            if (value != null && !isRoot(value)) {
+                alike.computeIfAbsent(List.of(value.getClass(), each.digest), first -> new ArrayList<>(1))
+                        .add(value);
             }
         }
-    }
-
-    /** A sorted set does not ask {@code equals}, so equal JSON counts too. */
-    private static List<Object> keysOf(Object value) throws IOException {
-        return value instanceof Comparable
-                ? List.of(value, List.of(value.getClass(), ByteBuffer.wrap(WrittenObjects.write(value, List.of()))))
-                : List.of(value);
-    }
-
-    private static void requireSame(List<List<Field>> one, List<List<Field>> other) {
-        if (!one.equals(other)) {
-            Stream.concat(one.stream(), other.stream())
-                    .flatMap(List::stream)
-                    .findFirst()
-                    .ifPresent(field -> {
-                        throw notWhole(field.name());
-                    });
+        for (List<Object> group : alike.values()) {
+            if (group.size() > 1
+                    && group.stream().map(this::filledOf).distinct().count() > 1) {
+                Field field = group.stream()
+                        .flatMap(each -> filledOf(each).stream())
+                        .findFirst()
+                        .orElseThrow();
+                group.forEach(each -> twins.put(each, field));
+            }
         }
-    }
-
-    /** Returns the filled fields of an object and of each object within it. */
-    private List<List<Field>> filledIn(Object value) throws IOException {
-        return WrittenObjects.placesIn(value).stream()
-                .map(each -> filledOf(each.value))
-                .toList();
     }
 
     @SuppressWarnings("ReferenceEquality") // An equal object has fields of its own.

@@ -14,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +50,6 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         final int index;
         final boolean isRoot;
 
-        /** Whether it is in an array or map, perhaps within an object that only names its class. */
-        final boolean isElement;
-
         /** The nearest object around it, and the field of that in which it is. */
         private final @Nullable Place owner;
 
@@ -63,12 +59,12 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         @Nullable
         Object value;
 
+        /** Equal for objects whose JSON differs at most in the order of its parts. */
+        long digest;
+
         Place(int index, JsonStreamContext around, @Nullable Place open) {
             this.index = index;
             isRoot = around.inRoot();
-            isElement = around.inArray()
-                    || around.getCurrentValue() instanceof Map
-                    || (open != null && open.isElement && around.getCurrentValue() == null);
             owner = open;
             JsonStreamContext field = around;
             while (field.inArray()) {
@@ -86,20 +82,39 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         }
     }
 
+    /** Adds up the hashes of the texts between brackets and commas. */
+    private static final class Digest extends OutputStream {
+
+        private long sum;
+        private long text;
+
+        @Override
+        public void write(int next) {
+            if ("{}[],".indexOf(next) < 0) {
+                text = Long.rotateLeft((text + next) * 0x9E3779B97F4A7C15L, 29);
+            } else {
+                sum += text * (text | 1);
+                text = 0;
+            }
+        }
+    }
+
     private static final JsonFactory JSON = new JsonFactory();
 
+    private final OutputStream to;
     private final List<List<Field>> added;
     private final List<Place> places = new ArrayList<>();
     private final Deque<Place> open = new ArrayDeque<>();
 
     private WrittenObjects(OutputStream to, List<List<Field>> added) throws IOException {
         super(JsonPayloads.generator(to), false);
+        this.to = to;
         this.added = added;
     }
 
     /** Returns the objects in the order in which they begin. */
     static List<Place> placesIn(Object state) throws IOException {
-        try (WrittenObjects objects = new WrittenObjects(OutputStream.nullOutputStream(), List.of())) {
+        try (WrittenObjects objects = new WrittenObjects(new Digest(), List.of())) {
             JsonPayloads.write(state, objects);
             return objects.places;
         }
@@ -114,28 +129,34 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         return json.toByteArray();
     }
 
-    private void begin() {
-        Place place = new Place(places.size(), getOutputContext(), open.peek());
+    private void begun() throws IOException {
+        Place place = new Place(places.size(), getOutputContext().getParent(), open.peek());
+        place.digest = -sum();
         places.add(place);
         open.push(place);
     }
 
+    private long sum() throws IOException {
+        flush();
+        return to instanceof Digest digest ? digest.sum : 0;
+    }
+
     @Override
     public void writeStartObject() throws IOException {
-        begin();
         super.writeStartObject();
+        begun();
     }
 
     @Override
     public void writeStartObject(Object value) throws IOException {
-        begin();
         super.writeStartObject(value);
+        begun();
     }
 
     @Override
     public void writeStartObject(Object value, int size) throws IOException {
-        begin();
         super.writeStartObject(value, size);
+        begun();
     }
 
     @Override
@@ -147,5 +168,6 @@ final class WrittenObjects extends JsonGeneratorDelegate {
             writeRawValue(each.json());
         }
         super.writeEndObject();
+        place.digest += sum();
     }
 }

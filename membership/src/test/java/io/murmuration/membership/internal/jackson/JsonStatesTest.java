@@ -221,6 +221,19 @@ class JsonStatesTest {
                 .hasMessageContaining("'for'");
     }
 
+    @Test
+    void theyAreTwinsAlsoIfTheHandlerChangesOneAfterwards() {
+        String stored = "{'shelves':{'a':{'toppings':[],'for':'ann'},'b':{'toppings':[],'for':'bob'}}}";
+
+        assertThatThrownBy(() -> save(Oven.class, stored, was -> {
+                    Pizza ofBob = was.shelves().get("b");
+                    was.shelves().values().remove(ofBob);
+                    ofBob.toppings().add("ham");
+                    return was;
+                }))
+                .hasMessageContaining("'for'");
+    }
+
     record Totals(int count) {
 
         @JsonProperty
@@ -414,11 +427,16 @@ class JsonStatesTest {
     }
 
     @Test
-    void alsoIfItsConstructorOrBuilderWouldTakeIt() {
-        String stored = "{'count':1,'total':80,'grand_total':90,'label':'x'}";
+    void oneThatItsConstructorOrBuilderWouldTakeIsNotRead() {
+        String stored = "{'count':1,'total':null,'label':'x'}";
 
-        assertThat(save(Constructed.class, stored, was -> was)).isEqualTo(stored);
-        assertThat(save(Assembled.class, stored, was -> was)).isEqualTo(stored);
+        for (Class<?> type : List.of(Constructed.class, Assembled.class)) {
+            assertThat(save(type, stored, was -> was)).isEqualTo(stored);
+            assertThatThrownBy(() -> save(type, stored.replace("null", "80"), was -> was))
+                    .hasMessageContaining("'total'");
+        }
+        assertThatThrownBy(() -> save(Constructed.class, "{'grand_total':90}", was -> was))
+                .hasMessageContaining("'grand_total'");
     }
 
     static final class Taxed {
@@ -508,6 +526,17 @@ class JsonStatesTest {
         assertThatThrownBy(() -> save(Level.class, "2", was -> was)).isInstanceOf(UnreadablePayloadException.class);
     }
 
+    enum Code {
+        @JsonProperty("1")
+        LOW
+    }
+
+    @Test
+    void aNewerCodeIsNoOrdinal() {
+        assertThat(save(Code.class, "'1'", was -> was)).isEqualTo("'1'");
+        assertThatThrownBy(() -> save(Code.class, "'0'", was -> was)).isInstanceOf(UnreadablePayloadException.class);
+    }
+
     enum Status {
         OPEN,
         UNKNOWN;
@@ -525,8 +554,8 @@ class JsonStatesTest {
         String stored = "{'last':'OPEN','counts':{'UNKNOWN':1}}";
 
         assertThat(save(Statuses.class, stored, was -> was)).isEqualTo(stored);
-        assertThat(save(Statuses.class, stored.replace("OPEN", "open"), was -> was))
-                .isEqualTo(stored);
+        assertThatThrownBy(() -> save(Statuses.class, stored.replace("OPEN", "open"), was -> was))
+                .isInstanceOf(UnreadablePayloadException.class);
         for (String known : List.of("OPEN", "UNKNOWN")) {
             assertThatThrownBy(() -> save(Statuses.class, stored.replace(known, "PAID"), was -> was))
                     .isInstanceOf(UnreadablePayloadException.class);
