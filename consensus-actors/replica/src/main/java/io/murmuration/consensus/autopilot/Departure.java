@@ -41,6 +41,9 @@ public final class Departure {
     /** A voter waits this long for gossip about a learner that it does not know. */
     private static final long STRANGER_NANOS = 3_000_000_000L;
 
+    /** After that wait, so many more changes of the leader show that gossip fails. */
+    private static final int RESTLESS_CHANGES = 6;
+
     private static final Step STOP = new Step(Deed.NOTHING, 0);
 
     private final long replica;
@@ -63,6 +66,9 @@ public final class Departure {
 
     private String why = "";
     private boolean removed;
+    private long term;
+    private int leaderChanges;
+    private boolean hasHadLastChance;
 
     /** @param patienceNanos for how long it waits for other nodes */
     public Departure(long replica, boolean isTransient, long nowNanos, long patienceNanos) {
@@ -134,11 +140,13 @@ public final class Departure {
         why = "";
         ReplicaInfo own = group.replica(replica);
         removed = own == null;
+        leaderChanges += status.term() != term && nowNanos - beganNanos >= STRANGER_NANOS ? 1 : 0;
+        term = status.term();
         Step step;
         if (own == null) {
             step = STOP;
         } else if (isTransient) {
-            step = forGood(status, group, fleet, paused || isOld(status), nowNanos);
+            step = forGood(status, group, fleet, paused || isOld(status) || isRestless(), nowNanos);
         } else {
             step = paused || isOld(status) ? STOP : expectedBack(group, own, nowNanos);
         }
@@ -157,6 +165,39 @@ public final class Departure {
         boolean settled = settledIndex != 0 && status.appliedIndex() >= settledIndex;
         settledIndex = settledIndex == 0 ? status.lastIndex() : settledIndex;
         return settled || isOver(nowNanos) ? STOP : waitFor("the group completes a change");
+    }
+
+    /** Voters pass the lead back and forth while each thinks that the other one stays. */
+    private boolean isRestless() {
+        return leaderChanges >= RESTLESS_CHANGES;
+    }
+
+    /**
+     * Returns the step of a voter whose group has no backups. The only voter promotes a learner
+     * that has caught up rather than end the group, also if membership takes that node for dead.
+     */
+    public Step withoutBackups(Step planned, GroupStatus status, GroupView group, long nowNanos) {
+        ReplicaInfo own = group.replica(replica);
+        boolean ends = planned.deed() == Deed.ALONE;
+        boolean isDue =
+                ends ? !hasHadLastChance : planned.deed() == Deed.WAIT && nowNanos - beganNanos >= STRANGER_NANOS;
+        if (!isDue
+                || own == null
+                || group.replicaInfos().stream().anyMatch(each -> each.voter() && !each.equals(own))) {
+            return planned;
+        }
+        for (ReplicaStatus each : status.replicas()) {
+            ReplicaInfo heir = group.replica(each.address().replica());
+            if (heir != null
+                    && group.heirsOf(own).contains(heir)
+                    && (ends || !heir.caughtUp())
+                    && each.active()
+                    && GroupView.hasCaughtUp(each, status.commitIndex(), false)) {
+                hasHadLastChance |= ends;
+                return new Step(Deed.PROMOTE, heir.replica());
+            }
+        }
+        return planned;
     }
 
     private boolean isOver(long nowNanos) {
@@ -230,12 +271,12 @@ public final class Departure {
                 .findFirst()
                 .orElse(replica);
         return others.stream()
-                .filter(ReplicaInfo::stays)
+                .filter(each -> each.stays() && !isRestless())
                 .findFirst()
                 .or(() ->
                         others.stream().filter(each -> each.replica() < replica).findFirst())
                 .map(next -> new Step(Deed.TRANSFER, next.replica()))
-                .orElseGet(() -> late
+                .orElseGet(() -> late || isRestless()
                         ? new Step(Deed.REMOVE, toRemove)
                         : waitFor("the other voters that leave remove their replicas"));
     }

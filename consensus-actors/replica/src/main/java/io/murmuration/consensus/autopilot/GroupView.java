@@ -104,7 +104,7 @@ public record GroupView(long leader, List<ReplicaInfo> replicaInfos, int coming,
                 said.isTransient() ? said.arbiterMark() : 0);
     }
 
-    private static boolean hasCaughtUp(ReplicaStatus replica, long commitIndex, boolean voter) {
+    static boolean hasCaughtUp(ReplicaStatus replica, long commitIndex, boolean voter) {
         boolean near = replica.matchIndex() + CAUGHT_UP_ENTRIES >= commitIndex;
         return replica.state().equals("batched")
                 || (near && (voter || replica.state().equals("replicate")));

@@ -289,14 +289,14 @@ public final class HandoverCore {
 
         private Step next(GroupStatus status, MembershipView view, boolean paused, long now) {
             GroupView group = GroupView.of(status, view, new AbsenceTracker(), goal, isStore);
-            if (goal.isTransient()
-                    && !replicas.hasArbiter()
-                    && departure.extendForHeir(status.replicas(), group, now)) {
+            boolean lacksBackups = goal.isTransient() && !replicas.hasArbiter();
+            if (lacksBackups && departure.extendForHeir(status.replicas(), group, now)) {
                 untilNanos = now + patienceNanos;
                 node.extended();
             }
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
-            return departure.next(status, group, fleet, paused, now);
+            Step step = departure.next(status, group, fleet, paused, now);
+            return isStore && lacksBackups ? departure.withoutBackups(step, status, group, now) : step;
         }
 
         /** A follower may lead by the time that its request arrives, which a reseat refuses. */

@@ -80,6 +80,29 @@ class DepartureTest {
     }
 
     @Test
+    void theOnlyVoterWithoutBackupsPromotesALearnerThatGossipTakesForDead() {
+        List<ReplicaStatus> replicas = List.of(
+                new ReplicaStatus(new ReplicaAddress(1, "n1", "h:1"), "leader", 9, true, "replicate"),
+                new ReplicaStatus(new ReplicaAddress(3, "n3", "h:3"), "learner", 9, true, "replicate"));
+        GroupStatus status = new GroupStatus("store", 1, 1, "leader", 1, 1, 9, 9, 1, 9, 0, true, replicas, 0);
+        GroupView group = new GroupView(
+                1,
+                List.of(
+                        new ReplicaInfo(1, "n1", "", true, true, true, 0, LEAVES),
+                        new ReplicaInfo(3, "n3", "", false, true, false, 0, STAYS)),
+                0,
+                3);
+        Departure departure = new Departure(1, true, 0, 24 * SECOND);
+        Step promotion = new Step(Deed.PROMOTE, 3);
+        Step alone = new Step(Deed.ALONE, 0);
+
+        assertThat(departure.withoutBackups(new Step(Deed.WAIT, 0), status, group, 3 * SECOND))
+                .isEqualTo(promotion);
+        assertThat(departure.withoutBackups(alone, status, group, 24 * SECOND)).isEqualTo(promotion);
+        assertThat(departure.withoutBackups(alone, status, group, 25 * SECOND)).isEqualTo(alone);
+    }
+
+    @Test
     void votersThatAllLeavePassTheLeadOnlyOneWay() {
         assertThat(stepOf(2, LEAVES, 1)).isEqualTo(new Step(Deed.TRANSFER, 1));
         assertThat(stepOf(1, LEAVES, 1).deed()).isEqualTo(Deed.WAIT);

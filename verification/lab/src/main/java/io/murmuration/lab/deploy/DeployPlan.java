@@ -44,6 +44,8 @@ record DeployPlan(
         PAUSED,
         /** Instances that stop have at most a second of patience. */
         HURRIED,
+        /** Gossip tells no node that another one is leaving. */
+        DEAF,
         /** Only nodes that have known a member hear that it has left, and they pass that on. */
         UNKNOWN_DEAD
     }
@@ -122,6 +124,15 @@ record DeployPlan(
         }
         return new DeployPlan(
                 seed, drawn.instances, drawn.expect, features, drawn.gossipNanos, drawn.spreadNanos, steps);
+    }
+
+    /** Returns a run without an arbiter, in which five instances are scaled while gossip fails. */
+    static DeployPlan deaf(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Fault<Action>> steps = List.of(
+                Fault.draw(random, 0, Action.RECREATE, 2 * SECOND), Fault.draw(random, 1, Action.SCALE, 2 * SECOND));
+        Set<Feature> features = EnumSet.of(Feature.DEAF, random.nextBoolean() ? Feature.PAUSED : Feature.DEAF);
+        return new DeployPlan(seed, 5, 3, features, 40 * MILLI, 20 * MILLI, steps);
     }
 
     boolean has(Feature feature) {

@@ -109,6 +109,12 @@ final class Gossip {
     }
 
     private void hear(Rumour rumour) {
+        if (world.plan().has(DeployPlan.Feature.DEAF)
+                && rumour.node() != node
+                && rumour.node().pod.stopping
+                && rumour.member().isLive()) {
+            return;
+        }
         Rumour before = known.get(rumour.member().name());
         boolean isHearsay = rumour.member().name().equals(id.name()) && !rumour.equals(own);
         boolean ignoresUnknown = world.plan().has(DeployPlan.Feature.UNKNOWN_DEAD);

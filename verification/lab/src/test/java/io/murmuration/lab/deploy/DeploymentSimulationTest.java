@@ -49,6 +49,15 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void votersHandOverAlsoIfGossipDoesNotTellWhoLeaves() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 2; seed++) {
+            SeedRun run = DeployPlan.deaf(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void aBackupThatTheRecordDoesNotNameOutlastsAClaimFromAReplica() {
         assertHolds(4219, 10512, 19014, 22471, 26026);
     }
