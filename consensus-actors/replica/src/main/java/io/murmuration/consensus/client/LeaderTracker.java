@@ -24,9 +24,13 @@ final class LeaderTracker {
      */
     private static final int MAX_LEARNED = 64;
 
+    /** At most one ends in each tick, so these span ten seconds or more. */
+    private static final int MAX_EXPIRED_SEARCHES = 1_024;
+
     private final IntToLongFunction backoffNanos;
     private final long attemptNanos;
     private final Map<String, Endpoint> all = new LinkedHashMap<>();
+    private final Set<Long> expiredSearches = new LinkedHashSet<>();
     private List<Endpoint> known = List.of();
     private @Nullable Endpoint leader;
     private boolean proven;
@@ -105,14 +109,14 @@ final class LeaderTracker {
         };
     }
 
-    /** A call without time for a second try passes silent endpoints over, or tries them in turn. */
+    /** A call without time for two whole tries passes silent endpoints over, or tries them in turn. */
     private @Nullable Endpoint nearestFor(Call call, long nowNanos) {
         Endpoint nearest = usableFrom(call.nextEndpoint, nowNanos);
         if (nearest != null
                 && nearest.silent
                 && !call.sent
                 && !call.endless
-                && call.deadlineNanos - nowNanos <= attemptNanos) {
+                && call.deadlineNanos - nowNanos < 2 * attemptNanos) {
             return known.stream()
                     .filter(Endpoint::isSound)
                     .findFirst()
@@ -219,6 +223,7 @@ final class LeaderTracker {
         }
         leader = endpoint;
         proven = true;
+        expiredSearches.clear();
         searching = null;
         return true;
     }
@@ -299,6 +304,23 @@ final class LeaderTracker {
         endpoint.probe = null;
         endpoint.retryNanos = nowNanos + backoffNanos.applyAsLong(endpoint.failures);
         endpoint.failures++;
+    }
+
+    /** Notes a call whose deadline has come. If it has searched, its response still counts. */
+    void keepSearchOf(Call call) {
+        if (searching == call && expiredSearches.add(call.requestId) && expiredSearches.size() > MAX_EXPIRED_SEARCHES) {
+            expiredSearches.remove(expiredSearches.iterator().next());
+        }
+    }
+
+    /** Returns whether this is the id of such a call, and forgets it. */
+    boolean takeExpiredSearch(long requestId) {
+        return expiredSearches.remove(requestId);
+    }
+
+    /** Returns whether a call searches, and has not been sent to this endpoint. */
+    boolean searchesBeside(Endpoint endpoint) {
+        return searching != null && searching.sentTo != endpoint;
     }
 
     /** Ends a call's search for the leader, so that another call can search. */

@@ -221,6 +221,9 @@ final class RequestRetrier {
         leaderTracker.heard(from, nowNanos);
         if (call == null) {
             cancelForgotten(name, response);
+            if (leaderTracker.takeExpiredSearch(response.id())) {
+                answeredAfterDeadline(from, response, nowNanos);
+            }
             return;
         }
         boolean current = call.sentTo == from;
@@ -268,11 +271,42 @@ final class RequestRetrier {
         call.refusals = 0;
         owner.answered(call, response, nowNanos);
         if (newLeader) {
-            lastError = "";
-            leaderless = false;
-            sendAll(waitingForLeader, nowNanos);
-            owner.leaderFound(nowNanos);
+            leaderFound(nowNanos);
         }
+    }
+
+    private void leaderFound(long nowNanos) {
+        lastError = "";
+        leaderless = false;
+        sendAll(waitingForLeader, nowNanos);
+        owner.leaderFound(nowNanos);
+    }
+
+    /**
+     * The oldest call searches for the leader, so that calls keep their order. Under steady calls,
+     * that one may never have a round trip left, and only such responses show the leader.
+     */
+    private void answeredAfterDeadline(Endpoint from, Response response, long nowNanos) {
+        if (response instanceof NotLeader elsewhere) {
+            noteRedirect(from, elsewhere.endpoint());
+        } else if (response instanceof Response.Group group && !leads(group)) {
+            noteRedirect(from, leaderOf(group.status()));
+        } else if (response instanceof Failed) {
+            leaderTracker.notLeader(from, null);
+        } else if (leaderTracker.searchesBeside(from)) {
+            // The waiting calls would overtake that one.
+            leaderTracker.named(from);
+        } else if (leaderTracker.leads(from)) {
+            leaderFound(nowNanos);
+        }
+    }
+
+    /** Returns the leader that a replica has named, if this client may go there. */
+    private @Nullable Endpoint noteRedirect(Endpoint from, String hint) {
+        Endpoint leader = mayFollow(hint) ? leaderTracker.endpoint(hint) : null;
+        leaderless = hint.isEmpty() || leader == from;
+        leaderTracker.notLeader(from, leader);
+        return leader;
     }
 
     private static boolean leads(Response.Group group) {
@@ -319,15 +353,13 @@ final class RequestRetrier {
 
     private void redirected(Call call, Endpoint from, String hint, long nowNanos) {
         detachFromEndpoint(call);
-        Endpoint leader = mayFollow(hint) ? leaderTracker.endpoint(hint) : null;
+        Endpoint leader = noteRedirect(from, hint);
         boolean ignored = leader == null && !hint.isEmpty();
         String other = ignored ? ", and client.fixed-addresses forbids its redirect to " + hint : "";
         String full = leader == null ? "" : leader.full;
         noteError(
                 call,
                 full.isEmpty() ? from.name + " is not the leader" + other : "no connection to " + hint + ": " + full);
-        leaderless = hint.isEmpty() || leader == from;
-        leaderTracker.notLeader(from, leader);
         if (call.route == Call.Route.NEAREST) {
             // Any replica would have answered, so that node has none.
             call.nextEndpoint = leaderTracker.indexAfter(from);
@@ -489,6 +521,7 @@ final class RequestRetrier {
             if (silent != null && call.silences == 0 && !silent.heardSince(call.sentNanos)) {
                 leaderTracker.expired(silent, call, nowNanos);
             }
+            leaderTracker.keepSearchOf(call);
             owner.callFailed(call, late, nowNanos);
             return;
         }
