@@ -1,141 +1,102 @@
 package io.murmuration.membership.internal.jackson;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
 import java.io.IOException;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the creator of an enum from putting a default in place of a newer release's constant. No
- * test tells a default from a former spelling, so the stored value must be that of the constant.
+ * Keeps a constant of an enum from taking the place of another release's, as a default, an alias or
+ * an ordinal would. The stored text or code must be that of the constant which is read.
  */
 final class EnumDefaults {
 
-    private static final Pattern DIGITS = Pattern.compile(" *[0-9]+ *");
+    private final Class<?> type;
+    private final boolean ofKeys;
+    private final Map<Enum<?>, String> written = new ConcurrentHashMap<>();
 
-    private EnumDefaults() {}
+    private EnumDefaults(Class<?> type, boolean ofKeys) {
+        this.type = type;
+        this.ofKeys = ofKeys;
+    }
 
     static JsonDeserializer<?> refusedIn(BeanDescription type, JsonDeserializer<?> usual) {
-        return new OfValues(usual, hasCreator(type));
+        JsonFormat format = type.getClassAnnotations().get(JsonFormat.class);
+        if (format != null
+                && (format.shape().isNumeric() || format.shape().isStructured())
+                && type.findJsonValueAccessor() == null) {
+            throw hasNoCode(type.getBeanClass());
+        }
+        return new OfValues(usual, new EnumDefaults(type.getBeanClass(), false));
     }
 
     static KeyDeserializer refusedIn(BeanDescription type, KeyDeserializer usual) {
-        if (!hasCreator(type)) {
-            return usual;
-        }
+        EnumDefaults keys = new EnumDefaults(type.getBeanClass(), true);
         return new KeyDeserializer() {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-                if (usual.deserializeKey(key, context) instanceof Enum<?> constant
-                        && spells(
-                                key,
-                                constant,
-                                JsonPayloads.treeOf(Map.of(constant, true))
-                                        .fieldNames()
-                                        .next())) {
-                    return constant;
-                }
-                throw unknown(type.getBeanClass());
+                return keys.checked(key, usual.deserializeKey(key, context));
             }
         };
     }
 
-    private static boolean hasCreator(BeanDescription type) {
-        return type.getFactoryMethods().stream().anyMatch(each -> each.hasAnnotation(JsonCreator.class));
-    }
-
     /** A field may ask for the name or the text of its constant. */
-    private static boolean spells(String stored, Enum<?> constant, String written) {
-        return stored.equals(written) || stored.equals(constant.name()) || stored.equals(constant.toString());
+    private Object checked(String stored, @Nullable Object read) throws IOException {
+        if (read instanceof Enum<?> constant
+                && (stored.equals(constant.name())
+                        || stored.equals(textOf(constant))
+                        || stored.equals(constant.toString()))) {
+            return constant;
+        }
+        throw new IllegalArgumentException("no constant of " + type.getName()
+                + " has the stored name or code: wait for the release that has it, or keep its former form");
     }
 
-    private static IllegalArgumentException unknown(Class<?> type) {
-        return new IllegalArgumentException("no constant of " + type.getName()
-                + " is written as the stored one: wait for the release that has it, or keep its former form");
+    private String textOf(Enum<?> constant) throws IOException {
+        String text = written.get(constant);
+        if (text == null) {
+            text = JsonPayloads.firstTextOf(ofKeys ? Map.of(constant, true) : constant);
+            written.put(constant, text);
+        }
+        return text;
+    }
+
+    private static IllegalArgumentException hasNoCode(Class<?> type) {
+        return new IllegalArgumentException("a state cannot have " + type.getName()
+                + " as an ordinal or an object, which may mean another constant in another release: store its name,"
+                + " or a code with @JsonValue");
     }
 
     private static final class OfValues extends DelegatingDeserializer {
 
         private static final long serialVersionUID = 1;
 
-        private final boolean hasCreator;
+        private final transient EnumDefaults values;
 
-        OfValues(JsonDeserializer<?> creator, boolean hasCreator) {
-            super(creator);
-            this.hasCreator = hasCreator;
+        OfValues(JsonDeserializer<?> usual, EnumDefaults values) {
+            super(usual);
+            this.values = values;
         }
 
         @Override
-        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> creator) {
-            return new OfValues(creator, hasCreator);
+        protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> usual) {
+            return new OfValues(usual, values);
         }
 
         @Override
         public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            // Jackson itself takes an unknown text of digits for an ordinal.
-            if (!hasCreator
-                    && !(json.hasToken(JsonToken.VALUE_STRING)
-                            && DIGITS.matcher(json.getText()).matches())) {
-                return super.deserialize(json, context);
+            if (!json.currentToken().isScalarValue()) {
+                throw hasNoCode(values.type);
             }
-            TokenBuffer stored = context.bufferForInputBuffering(json).deserialize(json, context);
-            if (read(stored.asParser(), context) instanceof Enum<?> constant
-                    && isOf(JsonPayloads.treeOf(stored), constant, context)) {
-                return constant;
-            }
-            throw unknown(handledType());
-        }
-
-        @SuppressWarnings("EnumOrdinal") // A field with the shape NUMBER has it.
-        private boolean isOf(JsonNode stored, Enum<?> constant, DeserializationContext context) throws IOException {
-            JsonNode written = JsonPayloads.treeOf(constant);
-            if (stored.isValueNode()) {
-                return spells(stored.asText(), constant, written.asText())
-                        || (stored.isInt() && !written.isNumber() && stored.intValue() == constant.ordinal());
-            }
-            if (stored.equals(written) || !(stored instanceof ObjectNode differing)) {
-                return stored.equals(written);
-            }
-            // A field such as a label may differ, if the creator chooses no constant by it.
-            differing.properties().removeIf(each -> each.getValue().equals(written.get(each.getKey())));
-            int others = 0;
-            for (Object each : constant.getDeclaringClass().getEnumConstants()) {
-                if (!each.equals(constant)
-                        && JsonPayloads.treeOf(each) instanceof ObjectNode own
-                        && gives(own, each, context)) {
-                    if (!gives(own.setAll(differing), each, context)) {
-                        return false;
-                    }
-                    others++;
-                }
-            }
-            return others > 0;
-        }
-
-        private boolean gives(JsonNode json, Object constant, DeserializationContext context) {
-            try {
-                return constant.equals(read(json.traverse(context.getParser().getCodec()), context));
-            } catch (IOException | RuntimeException refused) {
-                return false;
-            }
-        }
-
-        private @Nullable Object read(JsonParser in, DeserializationContext context) throws IOException {
-            try (in) {
-                in.nextToken();
-                return super.deserialize(in, context);
-            }
+            String stored = json.getText();
+            return values.checked(stored, super.deserialize(json, context));
         }
     }
 }

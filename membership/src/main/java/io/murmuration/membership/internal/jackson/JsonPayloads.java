@@ -10,12 +10,10 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
@@ -168,16 +166,19 @@ public final class JsonPayloads<T> {
         MAPPER.writeValue(to, value);
     }
 
-    /** Returns the JSON of a value without the id of its class. Numbers keep all their digits. */
-    static JsonNode treeOf(Object value) throws IOException {
+    /** Returns the first name or value in the JSON of an object, without the id of its class. */
+    static String firstTextOf(Object value) throws IOException {
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         SerializerProvider serializers = MAPPER.getSerializerProviderInstance();
         try (JsonGenerator out = generator(json)) {
             serializers.findValueSerializer(value.getClass(), null).serialize(value, out, serializers);
         }
-        return MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-                .readTree(json.toByteArray());
+        try (JsonParser in = MAPPER.createParser(json.toByteArray())) {
+            if (in.nextToken().isStructStart()) {
+                in.nextToken();
+            }
+            return in.getText();
+        }
     }
 
     static boolean isConstant(Object value) {

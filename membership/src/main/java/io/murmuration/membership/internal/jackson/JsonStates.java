@@ -28,6 +28,11 @@ public final class JsonStates<T> {
         public T state() {
             return state;
         }
+
+        /** @throws IllegalStateException if a field that its classes do not have has a value */
+        public void requireWhole() {
+            unknown.requireNoValue();
+        }
     }
 
     private final JsonPayloads<T> payloads;
@@ -73,7 +78,7 @@ public final class JsonStates<T> {
     /**
      * Does the same for a state that was made from a former one, and keeps its unknown fields.
      *
-     * @throws IllegalStateException if it cannot tell where one belongs, or one changes the state
+     * @throws IllegalStateException if one could be lost, or one changes the state
      */
     public byte[] write(T state, Read<T> former) {
         byte[] json = write(state);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
@@ -44,13 +45,16 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.ArrayType;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.murmuration.membership.internal.jackson.WrittenObjects.Field;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -207,7 +211,11 @@ final class StateReader {
 
         private static boolean isIgnoredComponent(AnnotatedParameter parameter) {
             List<RecordComponent> components = componentsOf(parameter).toList();
-            return components.size() == parameter.getOwner().getParameterCount()
+            return parameter.getMember() instanceof Constructor<?> constructor
+                    && List.of(constructor.getParameterTypes())
+                            .equals(components.stream()
+                                    .map(RecordComponent::getType)
+                                    .toList())
                     && components.get(parameter.getIndex()).getAccessor().isAnnotationPresent(JsonIgnore.class);
         }
 
@@ -330,6 +338,13 @@ final class StateReader {
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
             AnnotatedMethod build = reader.getBuildMethod();
             Class<?> type = build == null ? bean.getBeanClass() : build.getRawReturnType();
+            JsonInclude included = config.introspectClassAnnotations(type)
+                    .getClassAnnotations()
+                    .get(JsonInclude.class);
+            if (included != null && included.value() == JsonInclude.Include.NON_DEFAULT) {
+                // It leaves out the values that the constructor of this release sets.
+                throw OwnFormats.refused("@JsonInclude(NON_DEFAULT) on a class");
+            }
             Set<String> notStored = notStoredOf(type);
             if (!notStored.isEmpty()) {
                 Set<String> names = onlyReadOf(type, reader, config);
@@ -348,6 +363,12 @@ final class StateReader {
         public JsonDeserializer<?> modifyCollectionDeserializer(
                 DeserializationConfig config, CollectionType type, BeanDescription bean, JsonDeserializer<?> usual) {
             return new Merging(usual);
+        }
+
+        @Override
+        public JsonDeserializer<?> modifyArrayDeserializer(
+                DeserializationConfig config, ArrayType type, BeanDescription bean, JsonDeserializer<?> usual) {
+            return type.getContentType().isPrimitive() ? usual : new Merging(usual);
         }
 
         @Override
@@ -391,15 +412,17 @@ final class StateReader {
     private static Set<String> onlyReadOf(Class<?> type, BeanDeserializerBuilder reader, DeserializationConfig config) {
         Set<String> names = new HashSet<>();
         reader.getProperties().forEachRemaining(each -> {
-            if (!each.isIgnorable() && !(each.getMember() instanceof AnnotatedField)) {
+            if (!each.isIgnorable()
+                    && (reader.getBuildMethod() != null || !(each.getMember() instanceof AnnotatedField))) {
                 names.add(each.getName());
             }
         });
         names.removeAll(JsonPayloads.writtenOf(type));
+        names.removeAll(UnknownFields.removedFrom(type));
         JsonTypeInfo id =
                 config.introspectClassAnnotations(type).getClassAnnotations().get(JsonTypeInfo.class);
         if (id != null) {
-            names.remove(id.property());
+            names.remove(id.property().isEmpty() ? id.use().getDefaultPropertyName() : id.property());
         }
         return names;
     }
@@ -481,6 +504,8 @@ final class StateReader {
         private static Object counted(@Nullable JsonStreamContext array, Object read) {
             if (array != null && read instanceof Collection<?> elements) {
                 UNKNOWN.get().collected(elements, array.getEntryCount());
+            } else if (read instanceof Object[] elements) {
+                UNKNOWN.get().collected(Arrays.asList(elements), elements.length);
             }
             return read;
         }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of a stored state that its classes do not have. Each belongs to the object that was
  * read with it, wherever the application moves that. Only the next state itself inherits any: of
- * another new object, nothing shows whose successor it is. In doubt, the next state is refused.
+ * another new object, nothing shows whose successor it is. Nor does anything show whether an object
+ * has gone on purpose, into a message, or because a set took it for another. So none of them may go.
  */
 final class UnknownFields {
 
@@ -70,18 +72,19 @@ final class UnknownFields {
     /** The elements that were read, of which a constructor may drop some. */
     private final List<Object> elements = new ArrayList<>(0);
 
-    /**
-     * The objects that were read as equal, but differ in such fields. None may go, since a set or
-     * {@code remove} may have taken it for another.
-     */
-    private final IdentityHashMap<Object, Field> twins = new IdentityHashMap<>(2);
+    /** The objects that the next state must have, each with the field that is the reason. */
+    private final IdentityHashMap<Object, Field> required = new IdentityHashMap<>(2);
 
     private final List<Creation> creations = new ArrayList<>(0);
     private @Nullable Object root;
     private List<Place> stored = List.of();
 
+    static List<String> removedFrom(Class<?> type) {
+        return REMOVED.get(type);
+    }
+
     void add(Object owner, Field field) {
-        if (!REMOVED.get(owner instanceof Class<?> type ? type : owner.getClass())
+        if (!removedFrom(owner instanceof Class<?> type ? type : owner.getClass())
                 .contains(field.name())) {
             byObject.computeIfAbsent(owner, first -> new ArrayList<>()).add(field);
         }
@@ -97,9 +100,7 @@ final class UnknownFields {
     /** Notes a collection that was read from an array of this length. */
     void collected(Collection<?> collection, int length) {
         hasMerged |= collection instanceof Set && collection.size() < length;
-        if (!byObject.isEmpty()) {
-            elements.addAll(collection);
-        }
+        elements.addAll(collection);
     }
 
     boolean isEmpty() {
@@ -131,7 +132,7 @@ final class UnknownFields {
                     byObject.remove(each.from()).forEach(field -> add(each.to(), field));
                 }
             }
-            findTwins(written);
+            findRequired(written);
         } catch (IOException unwritable) {
             // Then none is found, and no next state is written.
             stored = List.of();
@@ -141,7 +142,7 @@ final class UnknownFields {
     /**
      * Returns the JSON of the next state with these fields.
      *
-     * @throws IllegalStateException if it cannot tell where one of them belongs
+     * @throws IllegalStateException if one of them could be lost
      */
     byte[] keepIn(Object next) throws IOException {
         IdentityHashMap<Object, List<Place>> before = byValue(stored);
@@ -170,12 +171,14 @@ final class UnknownFields {
                             before.getOrDefault(owner, List.of()),
                             after.getOrDefault(owner, List.of()),
                             created);
-            if (hasMerged || !(isSafe || filledOf(owner).isEmpty())) {
-                throw notWhole(fields.get(0).name());
+            // A record reads a missing field as null. Another class may have a default.
+            if (hasMerged
+                    || !(isSafe || (owner instanceof Record && filledOf(owner).isEmpty()))) {
+                throw notWhole(filledOf(owner).orElse(fields.get(0)).name());
             }
         });
-        twins.forEach((twin, field) -> {
-            if (!after.containsKey(twin)) {
+        required.forEach((object, field) -> {
+            if (!after.containsKey(object) && !(inherits && isRoot(object))) {
                 throw notWhole(field.name());
             }
         });
@@ -185,14 +188,35 @@ final class UnknownFields {
         return WrittenObjects.write(next, added);
     }
 
-    /** A record reads a missing field as null. Another class may have a default. */
-    private List<Field> filledOf(@Nullable Object owner) {
-        return byObject.getOrDefault(owner, List.of()).stream()
-                .filter(field -> !(owner instanceof Record && field.isNull()))
-                .toList();
+    /** @throws IllegalStateException if one of the fields has a value */
+    void requireNoValue() {
+        for (Object owner : byObject.keySet()) {
+            filledOf(owner).ifPresent(field -> {
+                throw notWhole(field.name());
+            });
+        }
     }
 
-    private void findTwins(Set<Object> written) throws IOException {
+    private Optional<Field> filledOf(Object owner) {
+        return byObject.getOrDefault(owner, List.of()).stream()
+                .filter(field -> !field.isNull())
+                .findFirst();
+    }
+
+    /** An object without such a field counts too, since it may be taken for one of its class that has it. */
+    private void findRequired(Set<Object> written) throws IOException {
+        Map<Class<?>, Field> filled = new HashMap<>();
+        for (Object owner : byObject.keySet()) {
+            filledOf(owner).ifPresent(field -> {
+                required.put(owner, field);
+                if (!isRoot(owner)) {
+                    filled.put(owner.getClass(), field);
+                }
+            });
+        }
+        if (filled.isEmpty()) {
+            return;
+        }
         List<Place> read = new ArrayList<>(stored);
         Set<Class<?>> classes = written.stream().map(Object::getClass).collect(Collectors.toSet());
         for (Object each : elements) {
@@ -200,22 +224,10 @@ final class UnknownFields {
                 read.addAll(WrittenObjects.placesIn(each));
             }
         }
-        Map<List<?>, List<Object>> alike = new HashMap<>();
         for (Place each : read) {
             Object value = each.value;
-            if (value != null && !isRoot(value)) {
-                alike.computeIfAbsent(List.of(value.getClass(), each.digest), first -> new ArrayList<>(1))
-                        .add(value);
-            }
-        }
-        for (List<Object> group : alike.values()) {
-            if (group.size() > 1
-                    && group.stream().map(this::filledOf).distinct().count() > 1) {
-                Field field = group.stream()
-                        .flatMap(each -> filledOf(each).stream())
-                        .findFirst()
-                        .orElseThrow();
-                group.forEach(each -> twins.put(each, field));
+            if (value != null && filled.containsKey(value.getClass())) {
+                required.putIfAbsent(value, filled.get(value.getClass()));
             }
         }
     }
@@ -225,7 +237,7 @@ final class UnknownFields {
         return owner == root;
     }
 
-    /** Returns whether the fields of an object within the state stay, or go with it on purpose. */
+    /** Returns whether no other object can have taken the place of one within the state. */
     private static boolean isKept(Object owner, List<Place> before, List<Place> after, Set<Class<?>> created) {
         if (before.size() != 1 || JsonPayloads.isConstant(owner)) {
             // A constructor has copied it, or a creator returns one object for several.
@@ -254,8 +266,8 @@ final class UnknownFields {
     }
 
     static IllegalStateException notWhole(String field) {
-        return new IllegalStateException("this release cannot tell where the field '" + ShownText.one(field)
-                + "' belongs, which it does not know: wait for the release that does, or name it in"
+        return new IllegalStateException("this release could lose the field '" + ShownText.one(field)
+                + "', which it does not know: wait for the release that does, or name it in"
                 + " @JsonIgnoreProperties if it may go");
     }
 }

@@ -59,9 +59,6 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         @Nullable
         Object value;
 
-        /** Equal for objects whose JSON differs at most in the order of its parts. */
-        long digest;
-
         Place(int index, JsonStreamContext around, @Nullable Place open) {
             this.index = index;
             isRoot = around.inRoot();
@@ -82,39 +79,20 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         }
     }
 
-    /** Adds up the hashes of the texts between brackets and commas. */
-    private static final class Digest extends OutputStream {
-
-        private long sum;
-        private long text;
-
-        @Override
-        public void write(int next) {
-            if ("{}[],".indexOf(next) < 0) {
-                text = Long.rotateLeft((text + next) * 0x9E3779B97F4A7C15L, 29);
-            } else {
-                sum += text * (text | 1);
-                text = 0;
-            }
-        }
-    }
-
     private static final JsonFactory JSON = new JsonFactory();
 
-    private final OutputStream to;
     private final List<List<Field>> added;
     private final List<Place> places = new ArrayList<>();
     private final Deque<Place> open = new ArrayDeque<>();
 
     private WrittenObjects(OutputStream to, List<List<Field>> added) throws IOException {
         super(JsonPayloads.generator(to), false);
-        this.to = to;
         this.added = added;
     }
 
     /** Returns the objects in the order in which they begin. */
     static List<Place> placesIn(Object state) throws IOException {
-        try (WrittenObjects objects = new WrittenObjects(new Digest(), List.of())) {
+        try (WrittenObjects objects = new WrittenObjects(OutputStream.nullOutputStream(), List.of())) {
             JsonPayloads.write(state, objects);
             return objects.places;
         }
@@ -129,16 +107,10 @@ final class WrittenObjects extends JsonGeneratorDelegate {
         return json.toByteArray();
     }
 
-    private void begun() throws IOException {
+    private void begun() {
         Place place = new Place(places.size(), getOutputContext().getParent(), open.peek());
-        place.digest = -sum();
         places.add(place);
         open.push(place);
-    }
-
-    private long sum() throws IOException {
-        flush();
-        return to instanceof Digest digest ? digest.sum : 0;
     }
 
     @Override
@@ -168,6 +140,5 @@ final class WrittenObjects extends JsonGeneratorDelegate {
             writeRawValue(each.json());
         }
         super.writeEndObject();
-        place.digest += sum();
     }
 }

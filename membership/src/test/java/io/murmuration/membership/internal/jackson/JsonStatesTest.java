@@ -11,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
@@ -30,7 +31,6 @@ import com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.murmuration.membership.UnreadablePayloadException;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** An old release saves the state of a newer one, and the other way round. */
@@ -79,10 +80,40 @@ class JsonStatesTest {
     }
 
     @Test
-    void theyFollowTheirElementAndGoWithIt() {
+    void theyFollowTheirElement() {
         assertThat(withLines(lines -> List.of(new Line("new", 1), lines.get(1), lines.get(0))))
                 .contains("[{'item':'new','count':1},{'item':'ink','count':2},{'item':'pen','count':1,'price':1.10}]");
-        assertThat(withLines(lines -> lines.subList(1, 2))).contains("[{'item':'ink','count':2}]");
+    }
+
+    @Test
+    void noObjectOfAClassWithSuchAFieldGoes() {
+        assertThatThrownBy(() -> withLines(lines -> lines.subList(1, 2))).hasMessageContaining("'price'");
+        assertThatThrownBy(() -> withLines(lines -> lines.subList(0, 1))).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> withLines(lines -> List.of())).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void objectsGoWhileTheFieldIsNullOrOfTheStateItself() {
+        assertThat(save(
+                        Stocks.class,
+                        "{'all':[{'count':1,'for':null},{'count':1}],'newer':1}",
+                        was -> new Stocks(List.of())))
+                .isEqualTo("{'all':[],'newer':1}");
+    }
+
+    static final class Once {
+        final Price[] all;
+
+        @JsonCreator
+        Once(@JsonProperty("all") Price[] all) {
+            this.all = Stream.of(all).distinct().toArray(Price[]::new);
+        }
+    }
+
+    @Test
+    void aConstructorDropsNoSuchObjectFromAnArray() {
+        assertThatThrownBy(() -> save(Once.class, "{'all':[{'cents':1,'in':'EUR'},{'cents':1}]}", was -> was))
+                .hasMessageContaining("'in'");
     }
 
     @Test
@@ -202,7 +233,6 @@ class JsonStatesTest {
             assertThatThrownBy(() -> save(Sold.class, stored, Sold::all), "%s", stored)
                     .hasMessageContaining("'in'");
         }
-        assertThat(save(Sold.class, sold.formatted(euro, euro), Sold::all)).isEqualTo(sold.formatted("", euro));
     }
 
     record Pizza(Set<String> toppings) {}
@@ -210,7 +240,7 @@ class JsonStatesTest {
     record Oven(Map<String, Pizza> shelves) {}
 
     @Test
-    void theyAreTwinsIfTheyAreEqualAndAnyOneOfThemDiffers() {
+    void norIsOneRemovedInPlaceOfAnEqualOne() {
         String ann = "{'toppings':['ham','egg'],'for':'ann'}";
         String stored = "{'shelves':{'a':" + ann + ",'b':{'toppings':['egg','ham'],'for':'bob'},'c':" + ann + "}}";
 
@@ -222,16 +252,15 @@ class JsonStatesTest {
     }
 
     @Test
-    void theyAreTwinsAlsoIfTheHandlerChangesOneAfterwards() {
-        String stored = "{'shelves':{'a':{'toppings':[],'for':'ann'},'b':{'toppings':[],'for':'bob'}}}";
+    void norIsOneLostWhoseCopyASetRejects() {
+        String stored =
+                "{'open':[{'item':'tea','price':{'cents':2,'in':'EUR'}}],'done':[{'item':'tea','price':{'cents':1}}]}";
 
-        assertThatThrownBy(() -> save(Oven.class, stored, was -> {
-                    Pizza ofBob = was.shelves().get("b");
-                    was.shelves().values().remove(ofBob);
-                    ofBob.toppings().add("ham");
-                    return was;
+        assertThatThrownBy(() -> save(Sold.class, stored, was -> {
+                    was.done().add(new Offer("tea", new Price(1)));
+                    return new Sold(List.of(), was.done());
                 }))
-                .hasMessageContaining("'for'");
+                .hasMessageContaining("'in'");
     }
 
     record Totals(int count) {
@@ -439,6 +468,42 @@ class JsonStatesTest {
                 .hasMessageContaining("'grand_total'");
     }
 
+    record Migrated(int cents, @JsonIgnore String label) {
+
+        @JsonCreator
+        static Migrated of(@JsonProperty("cents") int cents, @JsonProperty("euros") int euros) {
+            return new Migrated(cents + 100 * euros, "");
+        }
+    }
+
+    @JsonIgnoreProperties("former")
+    @JsonDeserialize(builder = Cached.Builder.class)
+    static final class Cached {
+        int count;
+        transient int total;
+
+        static final class Builder {
+            int count;
+            int sum;
+            int former;
+
+            public Cached build() {
+                Cached built = new Cached();
+                built.count = count;
+                built.total = sum + former;
+                return built;
+            }
+        }
+    }
+
+    @Test
+    void norIsOneThatItsFactoryOrAFieldOfItsBuilderWouldTakeUnlessItMayGo() {
+        assertThatThrownBy(() -> save(Migrated.class, "{'euros':80}", was -> was))
+                .hasMessageContaining("'euros'");
+        assertThatThrownBy(() -> save(Cached.class, "{'sum':80}", was -> was)).hasMessageContaining("'sum'");
+        assertThat(save(Cached.class, "{'count':1,'former':80}", was -> was)).isEqualTo("{'count':1}");
+    }
+
     static final class Taxed {
         int net;
         transient int percent = 19;
@@ -477,32 +542,40 @@ class JsonStatesTest {
 
     @JsonFormat(shape = JsonFormat.Shape.OBJECT)
     enum Rate {
-        LOW("0.20"),
-        OTHER("0.00");
+        LOW;
 
-        final BigDecimal share;
-
-        Rate(String share) {
-            this.share = new BigDecimal(share);
-        }
-
-        @JsonCreator
-        static Rate of(@JsonProperty("share") BigDecimal share) {
-            return share.compareTo(LOW.share) == 0 ? LOW : OTHER;
-        }
+        final int percent = 7;
     }
 
-    record Rates(List<Rate> all) {}
+    @JsonFormat(shape = JsonFormat.Shape.NUMBER)
+    enum Rank {
+        FIRST
+    }
 
     @Test
-    void aConstantMayBeAnObject() {
-        String stored = "{'all':[{'share':0.20},{'share':0.00}]}";
+    void aConstantIsNoObjectAndNoOrdinal() {
+        assertThatThrownBy(() -> new JsonStates<>(Rate.class).write(Rate.LOW)).hasMessageContaining("@JsonValue");
+        assertThatThrownBy(() -> new JsonStates<>(Rank.class).write(Rank.FIRST)).hasMessageContaining("@JsonValue");
+    }
 
-        assertThat(save(Rates.class, stored, was -> was)).isEqualTo(stored);
-        assertThat(save(Rates.class, stored.replace("0.00", "0.00,'label':'none'"), was -> was))
-                .isEqualTo(stored);
-        assertThatThrownBy(() -> save(Rates.class, stored.replace("0.20", "0.30"), was -> was))
-                .isInstanceOf(UnreadablePayloadException.class);
+    enum End {
+        @JsonAlias("REFUNDED")
+        CLOSED
+    }
+
+    record Ends(
+            @JsonFormat(with = JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+            End last,
+
+            Map<End, Integer> counts) {}
+
+    @Test
+    void aConstantIsReadOnlyAsItIsWritten() {
+        for (String stored :
+                List.of("{'last':0}", "{'last':'Closed'}", "{'last':'REFUNDED'}", "{'counts':{'REFUNDED':1}}")) {
+            assertThatThrownBy(() -> save(Ends.class, stored, was -> was), "%s", stored)
+                    .hasMessageContaining("no constant");
+        }
     }
 
     enum Level {
@@ -620,7 +693,6 @@ class JsonStatesTest {
 
         assertThatThrownBy(() -> save(Bill.class, stored, was -> new Bill(new Refund(5))))
                 .hasMessageContaining("'txn'");
-        assertThat(save(Bill.class, stored, was -> new Bill(null))).isEqualTo("{'payment':null}");
     }
 
     static final class Flat {
@@ -640,8 +712,15 @@ class JsonStatesTest {
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     record Point(int x) {}
 
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    static final class Limited {
+        int limit = 100;
+    }
+
     @Test
     void soIsOneThatWouldLoseTheWritesOfAnotherRelease() {
+        assertThatThrownBy(() -> new JsonStates<>(Limited.class).write(new Limited()))
+                .hasMessageContaining("NON_DEFAULT");
         assertThatThrownBy(() -> new JsonStates<>(Aliased.class).write(new Aliased("ann")))
                 .hasMessageContaining("@JsonAlias");
         assertThatThrownBy(() -> new JsonStates<>(Point.class).write(new Point(1)))

@@ -52,16 +52,22 @@ public final class Durability<M, S> {
         Effect effect =
                 Objects.requireNonNull(handler.handle(entity, read.state(), command), "the handler returned null");
         Object next = effect.state();
-        if (next == null) {
-            return new Handled(effect, null);
-        } else if (!type.isInstance(next)) {
+        if (next != null && !type.isInstance(next)) {
             throw new IllegalArgumentException(
                     "the effect saves a " + next.getClass().getName() + ", but the state is a " + type.getName());
         }
         try {
-            return new Handled(effect, Bytes.wrap(json.write(type.cast(next), read)));
+            if (effect.deletes() && effect.parts().stream().anyMatch(Durability::storesMessage)) {
+                // The state may move into that message, which has only the fields of this release.
+                read.requireWhole();
+            }
+            return new Handled(effect, next == null ? null : Bytes.wrap(json.write(type.cast(next), read)));
         } catch (IllegalStateException e) {
             throw new Unfit("its stored state stays as it is: " + e.getMessage());
         }
+    }
+
+    private static boolean storesMessage(EffectPart part) {
+        return part instanceof EffectPart.Send || part instanceof EffectPart.Remind;
     }
 }
