@@ -1,6 +1,7 @@
 package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -14,7 +15,10 @@ import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -45,6 +49,10 @@ public final class JsonPayloads<T> {
     private static final int MAX_STEPS = 6;
 
     private static final JsonMapper MAPPER = builder().addModules(modules()).build();
+    private static final JsonMapper OF_STATES = builder()
+            .annotationIntrospector(new IncludingAll())
+            .addModules(modules())
+            .build();
     private static final Copies COPIES = new Copies(MAPPER);
 
     private final Class<T> type;
@@ -103,6 +111,23 @@ public final class JsonPayloads<T> {
                 });
     }
 
+    /**
+     * A value that is left out would come back as the default of the release that reads it. Only a
+     * field itself can ask for that, while it is null.
+     */
+    private static final class IncludingAll extends JacksonAnnotationIntrospector {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(Annotated annotated) {
+            JsonInclude.Value asked = super.findPropertyInclusion(annotated);
+            return annotated instanceof AnnotatedMember && asked.getValueInclusion() == JsonInclude.Include.NON_NULL
+                    ? asked
+                    : JsonInclude.Value.empty();
+        }
+    }
+
     private static final class Refusal<R> extends JsonDeserializer<R> {
         @Override
         public R deserialize(JsonParser json, DeserializationContext context) throws IOException {
@@ -152,7 +177,7 @@ public final class JsonPayloads<T> {
      */
     byte[] writeExactly(T value, Function<byte[], T> reader) {
         return refusing(() -> {
-            byte[] payload = MAPPER.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
+            byte[] payload = OF_STATES.writeValueAsBytes(type.cast(Objects.requireNonNull(value, "state")));
             requireUnchanged(value, reader.apply(payload));
             return payload;
         });
@@ -163,7 +188,7 @@ public final class JsonPayloads<T> {
     }
 
     static void write(Object value, JsonGenerator to) throws IOException {
-        MAPPER.writeValue(to, value);
+        OF_STATES.writeValue(to, value);
     }
 
     /** Returns the first name or value in the JSON of an object, without the id of its class. */

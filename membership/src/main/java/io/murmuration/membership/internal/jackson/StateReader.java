@@ -5,7 +5,6 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
@@ -134,7 +133,8 @@ final class StateReader {
 
         /**
          * Jackson skips the values that a newer release has added to an object in the shape of an
-         * array. And a default would be saved in place of its new constant of an enum.
+         * array. A default would be saved in place of its new constant of an enum, and a new field
+         * would be taken for one that differs in case.
          */
         @Override
         public JsonFormat.@Nullable Value findFormat(Annotated annotated) {
@@ -145,6 +145,9 @@ final class StateReader {
             boolean mayBeBean = !(annotated instanceof AnnotatedMethod) && !Libraries.isKnown(annotated.getRawType());
             if (format.getShape() == JsonFormat.Shape.ARRAY && mayBeBean) {
                 throw OwnFormats.refused("the shape ARRAY");
+            }
+            if (Boolean.TRUE.equals(format.getFeature(JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES))) {
+                throw OwnFormats.refused("ACCEPT_CASE_INSENSITIVE_PROPERTIES");
             }
             return format.withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
                     .withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
@@ -338,19 +341,10 @@ final class StateReader {
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
             AnnotatedMethod build = reader.getBuildMethod();
             Class<?> type = build == null ? bean.getBeanClass() : build.getRawReturnType();
-            JsonInclude included = config.introspectClassAnnotations(type)
-                    .getClassAnnotations()
-                    .get(JsonInclude.class);
-            if (included != null && included.value() == JsonInclude.Include.NON_DEFAULT) {
-                // It leaves out the values that the constructor of this release sets.
-                throw OwnFormats.refused("@JsonInclude(NON_DEFAULT) on a class");
-            }
             Set<String> notStored = notStoredOf(type);
-            if (!notStored.isEmpty()) {
-                Set<String> names = onlyReadOf(type, reader, config);
-                onlyRead.put(bean.getBeanClass(), names);
-                notStored.addAll(names);
-            }
+            Set<String> names = onlyReadOf(type, reader, config);
+            onlyRead.put(bean.getBeanClass(), names);
+            notStored.addAll(names);
             notStored.forEach(name -> reader.removeProperty(PropertyName.construct(name)));
             ValueInstantiator creator = reader.getValueInstantiator();
             if (creator != null && (creator.canCreateUsingDelegate() || !notStored.isEmpty())) {

@@ -563,16 +563,11 @@ class JsonStatesTest {
         CLOSED
     }
 
-    record Ends(
-            @JsonFormat(with = JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
-            End last,
-
-            Map<End, Integer> counts) {}
+    record Ends(End last, Map<End, Integer> counts) {}
 
     @Test
     void aConstantIsReadOnlyAsItIsWritten() {
-        for (String stored :
-                List.of("{'last':0}", "{'last':'Closed'}", "{'last':'REFUNDED'}", "{'counts':{'REFUNDED':1}}")) {
+        for (String stored : List.of("{'last':0}", "{'last':'REFUNDED'}", "{'counts':{'REFUNDED':1}}")) {
             assertThatThrownBy(() -> save(Ends.class, stored, was -> was), "%s", stored)
                     .hasMessageContaining("no constant");
         }
@@ -715,12 +710,43 @@ class JsonStatesTest {
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     static final class Limited {
         int limit = 100;
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> roles;
+
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        String note;
     }
 
     @Test
-    void soIsOneThatWouldLoseTheWritesOfAnotherRelease() {
-        assertThatThrownBy(() -> new JsonStates<>(Limited.class).write(new Limited()))
-                .hasMessageContaining("NON_DEFAULT");
+    void noValueIsLeftToTheDefaultOfAnotherRelease() {
+        for (String stored : List.of("{'limit':100,'roles':[]}", "{'limit':100,'roles':null,'newer':1}")) {
+            assertThat(save(Limited.class, stored, was -> was)).isEqualTo(stored);
+        }
+    }
+
+    @JsonFormat(with = JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+    record Loose(int cents) {}
+
+    static final class Reduced {
+        final int cents;
+
+        @JsonCreator
+        Reduced(@JsonProperty("cents") int cents, @JsonProperty("off") int off) {
+            this.cents = cents - off;
+        }
+    }
+
+    @Test
+    void aNewerFieldIsNotTakenForAParameterOrASimilarName() {
+        assertThatThrownBy(() -> new JsonStates<>(Loose.class).write(new Loose(1)))
+                .hasMessageContaining("CASE");
+        assertThatThrownBy(() -> save(Reduced.class, "{'cents':9,'off':1}", was -> was))
+                .hasMessageContaining("'off'");
+    }
+
+    @Test
+    void aClassThatWouldLoseTheWritesOfAnotherReleaseIsRefused() {
         assertThatThrownBy(() -> new JsonStates<>(Aliased.class).write(new Aliased("ann")))
                 .hasMessageContaining("@JsonAlias");
         assertThatThrownBy(() -> new JsonStates<>(Point.class).write(new Point(1)))
