@@ -202,7 +202,7 @@ final class ApplicationGroups {
         return withLog(name, () -> open(replicated, founding, parking, cluster, self))
                 .handle((opened, failure) -> {
                     if (opened == null && host.isRunning()) {
-                        host.publish(new CoordinationEvent.Stopped("group '" + name
+                        host.news.publish(new CoordinationEvent.Stopped("group '" + name
                                 + "' cannot run on this node: "
                                 + GroupClient.causeOf(failure).getMessage()));
                     } else if (opened != null) {
@@ -259,7 +259,7 @@ final class ApplicationGroups {
         LOG.error("log set aside: group={} reason={}", group, why);
         actor.execute(() -> {
             rejoining.add(group);
-            host.groupWaits(why);
+            host.news.groupWaits(why);
         });
     }
 
@@ -295,7 +295,7 @@ final class ApplicationGroups {
                 return;
             }
             if (rejoining.remove(each.name) && rejoining.isEmpty()) {
-                host.groupWaits("");
+                host.news.groupWaits("");
             }
             if (looks >= 0) {
                 ReplicaSet voters = each.configuration.voters();

@@ -35,6 +35,10 @@ final class NodeNews {
     private @Nullable Part part;
     private String failure = "";
     private String waitingFor = "";
+
+    /** The last reason that listeners have heard, apart from those of {@link #groupWaits}. */
+    private String hindrance = "";
+
     private List<String> endpoints = List.of();
 
     NodeNews(Logger logger, ActorSystem<?> system, ActorRef<ClientActor.Command> client, NodeRecovery recovery) {
@@ -144,7 +148,25 @@ final class NodeNews {
         }
     }
 
+    /** Says why a group waits; empty when none does. Listeners keep only the latest reason. */
+    void groupWaits(String why) {
+        if (hindrance.isEmpty()) {
+            tell(new Waiting(why));
+        }
+    }
+
     void publish(CoordinationEvent event) {
+        if (event instanceof Waiting waiting) {
+            hindrance = waiting.why();
+        } else if (event instanceof Stopped stopped) {
+            hindrance = stopped.why();
+        } else if (event instanceof Joined) {
+            hindrance = "";
+        }
+        tell(event);
+    }
+
+    private void tell(CoordinationEvent event) {
         log.add(event);
         if (event instanceof Stopped) {
             takes(Part.STOPPED);

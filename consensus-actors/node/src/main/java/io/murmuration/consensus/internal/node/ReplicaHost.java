@@ -73,7 +73,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,11 +99,7 @@ final class ReplicaHost {
     private final String node;
     private final Permit permit;
     private final @Nullable BackupPlace inArbiter;
-    private final Consumer<CoordinationEvent> listeners;
-
-    /** Why the replica of the store waits, or a group has stopped; empty if neither. */
-    private String hindrance = "";
-
+    final NodeNews news;
     private final Map<Long, HostedReplica> replicas = new TreeMap<>();
     final ApplicationGroups groups;
 
@@ -163,9 +158,9 @@ final class ReplicaHost {
             Permit permit,
             @Nullable BackupPlace inArbiter) {}
 
-    ReplicaHost(ActorContext<CoordinationActor.Command> context, Home home, Consumer<CoordinationEvent> publish) {
+    ReplicaHost(ActorContext<CoordinationActor.Command> context, Home home, NodeNews news) {
         this.context = context;
-        listeners = publish;
+        this.news = news;
         settings = home.settings();
         client = home.client();
         environment = home.environment();
@@ -178,24 +173,6 @@ final class ReplicaHost {
         LogSettings log = settings.log();
         logs = new GroupLogs(directory, directory.isInHeap() ? log.inHeap() : log);
         groups = new ApplicationGroups(this, context, logs);
-    }
-
-    void publish(CoordinationEvent event) {
-        if (event instanceof CoordinationEvent.Waiting waiting) {
-            hindrance = waiting.why();
-        } else if (event instanceof CoordinationEvent.Stopped stopped) {
-            hindrance = stopped.why();
-        } else if (event instanceof CoordinationEvent.Joined) {
-            hindrance = "";
-        }
-        listeners.accept(event);
-    }
-
-    /** Says why a group waits; empty when none does. Listeners keep only the latest reason. */
-    void groupWaits(String why) {
-        if (hindrance.isEmpty()) {
-            listeners.accept(new CoordinationEvent.Waiting(why));
-        }
     }
 
     /**
@@ -369,11 +346,11 @@ final class ReplicaHost {
         } else if (command instanceof AdmissionAnswered answered) {
             onAdmissionAnswered(answered);
         } else if (command instanceof AutopilotPublished autopilotEvent) {
-            publish(autopilotEvent.event());
+            news.publish(autopilotEvent.event());
         } else if (command instanceof ReplicaHostCommand.SavedBackup saved) {
             count(saved.event());
             noteBackupProblem(saved.event().problem());
-            publish(saved.event());
+            news.publish(saved.event());
         } else if (command instanceof ReplicaHostCommand.BackupIsCurrent) {
             noteBackupProblem("");
             counted = new CoordinationStats.Backups(
@@ -416,7 +393,7 @@ final class ReplicaHost {
         }
         if (!isStore || !isOutgrown()) {
             failed |= isStore;
-            publish(new CoordinationEvent.Stopped("group '" + group + "': " + why));
+            news.publish(new CoordinationEvent.Stopped("group '" + group + "': " + why));
         }
     }
 
@@ -425,7 +402,7 @@ final class ReplicaHost {
         LOG.info("the log is written again: group={}", each.name);
         failed &= each.replicated != null;
         if (!failed && replicas.values().stream().noneMatch(any -> any.diskFull)) {
-            publish(new CoordinationEvent.Joined(clusterId, replicaId));
+            news.publish(new CoordinationEvent.Joined(clusterId, replicaId));
         }
     }
 
@@ -515,7 +492,7 @@ final class ReplicaHost {
         if (each.admission.answered(answered.failure())) {
             String why =
                     String.valueOf(Objects.requireNonNull(answered.failure()).getMessage());
-            publish(new CoordinationEvent.Stopped("group '" + each.name + "' rejected this node: " + why));
+            news.publish(new CoordinationEvent.Stopped("group '" + each.name + "' rejected this node: " + why));
         }
     }
 
@@ -556,13 +533,13 @@ final class ReplicaHost {
             CoordinationEvent now = each.knownLeader();
             if (isStore && now != null && !now.equals(before)) {
                 // A new replica knows the leader's id before it knows the leader's node.
-                publish(now);
+                news.publish(now);
             }
             each.admission.configured(reconfigured.configuration().contains(each.replica)
                     && reconfigured.addresses().contains(self(each.replica)));
             if (each.out && reconfigured.configuration().contains(each.replica)) {
                 each.out = false;
-                publish(new CoordinationEvent.Joined(clusterId, each.replica));
+                news.publish(new CoordinationEvent.Joined(clusterId, each.replica));
             }
         } else if (event instanceof GroupEvent.Removed) {
             if (!isDecommissioning() && !leaving) {
@@ -594,7 +571,7 @@ final class ReplicaHost {
             }
             CoordinationEvent translated = each.translate(event);
             if (translated != null && !((isDecommissioning() || leaving) && event instanceof GroupEvent.Removed)) {
-                publish(translated);
+                news.publish(translated);
             }
         }
     }
@@ -736,7 +713,7 @@ final class ReplicaHost {
             if (isClient) {
                 LOG.warn("this node has given its replica up, and goes on as a client: reason={}", outgrown);
             }
-            publish(
+            news.publish(
                     isClient
                             ? new CoordinationEvent.Waiting(NO_REPLICA + outgrown)
                             : new CoordinationEvent.Stopped(outgrown));

@@ -217,7 +217,7 @@ final class VoterNode implements NodeProcess {
                 node.view().self(),
                 permit,
                 arbiter == null ? null : arbiter.backups(life::saved));
-        ReplicaHost created = new ReplicaHost(node.getContext(), home, node.news::publish);
+        ReplicaHost created = new ReplicaHost(node.getContext(), home, node.news);
         hosts = created;
         node.news.beginAgain();
         if (settings.isTransient()) {
