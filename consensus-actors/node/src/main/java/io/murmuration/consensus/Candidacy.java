@@ -66,7 +66,8 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
-     * Changes the value that observers see.
+     * Changes the value that observers see. Of several values in quick succession, they may miss
+     * some, but not the last.
      *
      * @param value at most 64 KiB
      * @return completed when the change is committed, or saved for the next time that the candidate

@@ -40,6 +40,7 @@ public final class SlotAssignment {
     }
 
     private static final long PATIENCE_NANOS = 10_000_000_000L;
+    private static final long REPEAT_NANOS = 3_000_000_000L;
 
     /**
      * A node asks for so many free slots at a time. Thousands would delay the renewal of its
@@ -53,6 +54,8 @@ public final class SlotAssignment {
     private long[] holders;
     private long[] members = {};
     private Bytes published = Bytes.EMPTY;
+    private Bytes sent = Bytes.EMPTY;
+    private long sentNanos;
     private @Nullable SlotPlanner planner;
     private boolean slotsRead;
     private boolean deferred;
@@ -124,10 +127,13 @@ public final class SlotAssignment {
             mine = new SlotPlanner(holders, PATIENCE_NANOS, movesAtOnce);
             planner = mine;
         }
-        if (mine.look(members, AppVersion.newest(members, effects::versionOf), holders, nowNanos)
-                || isNew
-                || published.isEmpty()) {
-            effects.publish(SlotPlan.encode(mine.plan()), members.length);
+        boolean hasChanged = mine.look(members, AppVersion.newest(members, effects::versionOf), holders, nowNanos);
+        // Only the store shows which plan the members follow.
+        boolean isMissing = published.isEmpty() || (nowNanos - sentNanos >= REPEAT_NANOS && !published.equals(sent));
+        if (hasChanged || isNew || isMissing) {
+            sent = SlotPlan.encode(mine.plan());
+            sentNanos = nowNanos;
+            effects.publish(sent, members.length);
         }
     }
 

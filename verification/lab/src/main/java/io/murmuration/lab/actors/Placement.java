@@ -244,6 +244,11 @@ final class Placement {
             if (!cluster.judge.isOrderly && cluster.oneIn(6)) {
                 cluster.count(Count.PLANS_NOT_PUBLISHED);
                 node.fromStore(assignment::notPublished);
+            } else if (!cluster.judge.isOrderly && cluster.oneIn(6)) {
+                // A later plan may overtake this one.
+                node.after(
+                        cluster.upTo(500 * ActorsPlan.MILLI),
+                        () -> node.toStore(() -> cluster.store.proclaim(request, plan)));
             } else {
                 node.toStore(() -> cluster.store.proclaim(request, plan));
             }

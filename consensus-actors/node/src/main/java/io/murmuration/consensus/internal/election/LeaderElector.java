@@ -17,10 +17,12 @@ import io.murmuration.consensus.worker.ElectionParticipant;
 import io.murmuration.consensus.worker.LeadershipLifecycle;
 import io.murmuration.consensus.worker.LeadershipValidity;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -284,6 +286,12 @@ public final class LeaderElector implements ElectionParticipant.Effects {
     /** A request for leadership, until it is released or lost. */
     private final class Request extends WaitingLockRequest {
 
+        /** The latest value that has to be sent; null if none waits. */
+        private final AtomicReference<byte @Nullable []> unsent = new AtomicReference<>();
+
+        /** Completed when the latest value is in the store. */
+        private CompletionStage<Void> proclaimed = answered();
+
         Request(Acquire asked) {
             super(store, asked);
         }
@@ -347,7 +355,10 @@ public final class LeaderElector implements ElectionParticipant.Effects {
             scheduleWake();
         }
 
-        /** Changes the candidate's value, also before it is the leader. */
+        /**
+         * Changes the candidate's value, also before it is the leader. One value is under way at a
+         * time, since a command can overtake another. Of those that wait, only the latest is sent.
+         */
         CompletionStage<Void> proclaim(Bytes value) {
             Acquire asked = request();
             byte[] command;
@@ -357,7 +368,13 @@ public final class LeaderElector implements ElectionParticipant.Effects {
             } catch (CoordinationException malformed) {
                 return CompletableFuture.failedFuture(malformed);
             }
-            return answered().thenCompose(done -> send(() -> command)).thenAccept(done -> {});
+            if (unsent.getAndSet(command) == null) {
+                proclaimed = proclaimed
+                        .handle((done, failure) -> Objects.requireNonNull(unsent.getAndSet(null)))
+                        .thenCompose(latest -> send(() -> latest))
+                        .thenAccept(done -> {});
+            }
+            return proclaimed;
         }
     }
 }
