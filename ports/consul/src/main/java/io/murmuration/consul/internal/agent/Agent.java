@@ -302,11 +302,8 @@ public final class Agent {
         if (own != null && (after == null || !after.description().service().equals(own.description.service()))) {
             String service = own.description.service();
             String inCatalogue = idInCatalogue(own.description);
-            CompletionStage<?> withdrawn = own.withdraw();
-            gone = thread.take(withdrawn)
-                    .thenCompose(done -> view.marks().contains(Maintenance.key(service, inCatalogue))
-                            ? thread.take(services.endMaintenance(service, inCatalogue))
-                            : CompletableFuture.completedStage(false))
+            gone = maintenances
+                    .endAfter(own.withdraw(), Maintenance.key(service, inCatalogue))
                     .thenCompose(ended -> view.caughtUp(service, inCatalogue));
         }
         if (after == null) {

@@ -128,6 +128,15 @@ public final class Maintenances {
         return thread.take(kv.commitRecipe(txn)).handle((result, failure) -> null);
     }
 
+    /** Removes the mark of an instance that goes, but not one that a successor gets meanwhile. */
+    CompletionStage<?> endAfter(CompletionStage<?> withdrawn, Bytes mark) {
+        long revision = view.revisionOf(mark);
+        Txn end = Txn.onlyIf(Compare.unchangedSince(mark, revision), new Op.Delete(KeyRange.single(mark), false));
+        return revision == 0
+                ? thread.take(withdrawn)
+                : thread.take(withdrawn).thenCompose(done -> thread.take(kv.commitRecipe(end)));
+    }
+
     /** The view has changed, so an instance may lack its mark. */
     public void viewChanged() {
         if (!isPlanned
