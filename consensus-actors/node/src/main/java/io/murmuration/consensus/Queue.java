@@ -148,7 +148,7 @@ public final class Queue {
     }
 
     /**
-     * Puts 1 to 128 items at once, all or none.
+     * Puts 1 to 128 items at once, all or none. Calls that overlap may take effect in any order.
      *
      * @return the number of the first; the others follow it. Fails with {@link Reason#QUOTA} if the
      *     queue or the store is full

@@ -334,7 +334,7 @@ public final class Services implements Extension {
 
     /**
      * Changes the health of an instance that was registered on its behalf. Nothing is written if it
-     * has this health already.
+     * has this health already. Calls for one instance that overlap may take effect in any order.
      *
      * @return whether there is such an instance; fails with {@code CHANGE_REFUSED} if its own
      *     process reports its health
