@@ -109,6 +109,18 @@ final class StateReader {
 
         private volatile boolean hasObjectIds;
 
+        /** The class that names each builder, whose own method may declare only a supertype. */
+        private final Map<Class<?>, Class<?>> built = new ConcurrentHashMap<>();
+
+        @Override
+        public @Nullable Class<?> findPOJOBuilder(AnnotatedClass declared) {
+            Class<?> builder = super.findPOJOBuilder(declared);
+            if (builder != null) {
+                built.put(builder, declared.getRawType());
+            }
+            return builder;
+        }
+
         /** Many classes have {@code ignoreUnknown} only so that they can be read. */
         @Override
         public JsonIgnoreProperties.Value findPropertyIgnoralByName(MapperConfig<?> config, Annotated annotated) {
@@ -340,9 +352,12 @@ final class StateReader {
         public BeanDeserializerBuilder updateBuilder(
                 DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder reader) {
             AnnotatedMethod build = reader.getBuildMethod();
-            Class<?> type = build == null ? bean.getBeanClass() : build.getRawReturnType();
+            Class<?> returned = build == null ? bean.getBeanClass() : build.getRawReturnType();
+            Class<?> named = classes.built.getOrDefault(bean.getBeanClass(), returned);
+            Class<?> type = returned.isAssignableFrom(named) ? named : returned;
             Set<String> notStored = notStoredOf(type);
-            Set<String> names = onlyReadOf(type, reader, config);
+            // An abstract class does not show which fields its objects have.
+            Set<String> names = Modifier.isAbstract(type.getModifiers()) ? Set.of() : onlyReadOf(type, reader, config);
             onlyRead.put(bean.getBeanClass(), names);
             notStored.addAll(names);
             notStored.forEach(name -> reader.removeProperty(PropertyName.construct(name)));

@@ -504,6 +504,30 @@ class JsonStatesTest {
         assertThat(save(Cached.class, "{'count':1,'former':80}", was -> was)).isEqualTo("{'count':1}");
     }
 
+    @JsonDeserialize(builder = Sale.Builder.class)
+    interface Priced {}
+
+    static final class Sale implements Priced {
+        int cents;
+
+        static final class Builder {
+            int cents;
+
+            public Priced build() {
+                Sale built = new Sale();
+                built.cents = cents;
+                return built;
+            }
+        }
+    }
+
+    @Test
+    void aBuilderMayDeclareASupertype() {
+        for (Class<?> type : List.of(Priced.class, Sale.class)) {
+            assertThat(save(type, "{'cents':5,'newer':1}", was -> was)).isEqualTo("{'cents':5,'newer':1}");
+        }
+    }
+
     static final class Taxed {
         int net;
         transient int percent = 19;
