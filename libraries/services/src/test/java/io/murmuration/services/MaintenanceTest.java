@@ -75,6 +75,20 @@ class MaintenanceTest {
     }
 
     @Test
+    void noMarkComesAfterItsInstanceHasGone(Cluster cluster) {
+        Services services = services(cluster.leader());
+        String id = cluster.await(services.registerExternal(BILLING, Health.PASSING, 0))
+                .id();
+
+        var gone = services.deregister("billing", id);
+        var begun = services.beginMaintenance("billing", id, "late");
+
+        assertThat(cluster.await(gone)).isTrue();
+        assertThat(cluster.await(begun)).isFalse();
+        assertThat(cluster.await(services.list("billing"))).isEmpty();
+    }
+
+    @Test
     void maintenanceSurvivesARestartOfTheProgramAndOfItsNode(Cluster cluster) {
         Node node = cluster.follower();
         String id = node.name() + ":8080";

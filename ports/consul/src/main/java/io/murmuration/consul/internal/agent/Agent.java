@@ -14,7 +14,6 @@ import io.murmuration.consul.internal.check.RunningCheck;
 import io.murmuration.consul.internal.rights.Sender;
 import io.murmuration.services.Services;
 import io.murmuration.services.api.Health;
-import io.murmuration.services.catalog.Maintenance;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -236,22 +235,29 @@ public final class Agent {
                             .thenCompose(allowed -> {
                                 Kept before = current(id);
                                 Kept after = edit.apply(before);
-                                return keep(id, before, after).thenAccept(kept -> {
+                                return keep(id, before, after).thenCompose(kept -> {
                                     renew(id, named);
-                                    seen.add(make(id, after).toCompletableFuture());
+                                    CompletionStage<Void> made = make(id, after);
                                     if (sender != null && (before != null || after != null)) {
                                         String action = after == null ? "deregister" : "register";
                                         sender.did(action, "instance " + Refusal.quoted(id));
                                     }
+                                    if (after == null) {
+                                        // A successor has its turn when the mark of a maintenance has gone.
+                                        return awaitPublication(made);
+                                    }
+                                    seen.add(made.toCompletableFuture());
+                                    return PortThread.done();
                                 });
                             })
                             .whenComplete((made, failure) -> room.settle(id, current(id)));
                 })
-                .thenCompose(made -> thread.within(
-                        PUBLICATION,
-                        CompletableFuture.allOf(seen.toArray(CompletableFuture<?>[]::new))
-                                .exceptionally(failure -> null)))
-                .thenAccept(inTime -> {});
+                .thenCompose(
+                        made -> awaitPublication(CompletableFuture.allOf(seen.toArray(CompletableFuture<?>[]::new))));
+    }
+
+    private CompletionStage<Void> awaitPublication(CompletionStage<Void> seen) {
+        return thread.within(PUBLICATION, seen.exceptionally(failure -> null)).thenAccept(inTime -> {});
     }
 
     private void renew(String id, Set<String> named) {
@@ -302,9 +308,7 @@ public final class Agent {
         if (own != null && (after == null || !after.description().service().equals(own.description.service()))) {
             String service = own.description.service();
             String inCatalogue = idInCatalogue(own.description);
-            gone = maintenances
-                    .endAfter(own.withdraw(), Maintenance.key(service, inCatalogue))
-                    .thenCompose(ended -> view.caughtUp(service, inCatalogue));
+            gone = thread.take(own.withdraw()).thenCompose(done -> maintenances.endWith(service, inCatalogue));
         }
         if (after == null) {
             forget(id);

@@ -128,13 +128,15 @@ public final class Maintenances {
         return thread.take(kv.commitRecipe(txn)).handle((result, failure) -> null);
     }
 
-    /** Removes the mark of an instance that goes, but not one that a successor gets meanwhile. */
-    CompletionStage<?> endAfter(CompletionStage<?> withdrawn, Bytes mark) {
-        long revision = view.revisionOf(mark);
-        Txn end = Txn.onlyIf(Compare.unchangedSince(mark, revision), new Op.Delete(KeyRange.single(mark), false));
-        return revision == 0
-                ? thread.take(withdrawn)
-                : thread.take(withdrawn).thenCompose(done -> thread.take(kv.commitRecipe(end)));
+    /** Removes the mark of an instance that has gone, unless it has a successor, and waits for the view. */
+    CompletionStage<Void> endWith(String service, String id) {
+        Bytes mark = Maintenance.key(service, id);
+        Txn end =
+                Txn.onlyIf(Compare.absent(InstanceCodec.key(service, id)), new Op.Delete(KeyRange.single(mark), false));
+        return view.caughtUp(service, id)
+                .thenCompose(seen -> view.marks().contains(mark)
+                        ? thread.take(kv.commitRecipe(end)).thenCompose(ended -> view.caughtUp(service, id))
+                        : PortThread.done());
     }
 
     /** The view has changed, so an instance may lack its mark. */

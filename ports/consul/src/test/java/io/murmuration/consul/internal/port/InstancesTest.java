@@ -338,6 +338,19 @@ class InstancesTest {
     }
 
     @Test
+    void aMaintenanceThatBeginsAsItsInstanceGoesEndsWithIt() {
+        one.register(WEB);
+        one.put("agent/service/maintenance/web?enable=true", "");
+
+        var gone = one.send("PUT", "agent/service/deregister/web", "");
+        var begun = one.send("PUT", "agent/service/maintenance/web?enable=true&reason=again", "");
+        cluster.await(CompletableFuture.allOf(gone, begun));
+        one.register(WEB);
+
+        assertThat(inRotation("web")).hasSize(1);
+    }
+
+    @Test
     void withoutAMajorityLookUpsAndReportsGoOnAndAFailedRegistrationLeavesNothing() {
         one.register(WEB);
         cluster.faults().isolate(first);
