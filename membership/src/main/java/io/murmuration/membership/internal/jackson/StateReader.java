@@ -297,7 +297,8 @@ final class StateReader {
             if (!field.isNull()
                     && onlyRead.getOrDefault(of.handledType(), Set.of()).contains(name)) {
                 throw new IllegalArgumentException("this release would read the field '" + name
-                        + "', but not store it again: keep it as a plain field, or wait for the release that does");
+                        + "', but not store it again: keep it as a plain field of the declared class, or wait for the"
+                        + " release that does");
             }
             if (of instanceof BuilderBasedDeserializer
                     || (bean instanceof Class<?> type && type == UNKNOWN.get().building)) {
@@ -356,8 +357,7 @@ final class StateReader {
             Class<?> named = classes.built.getOrDefault(bean.getBeanClass(), returned);
             Class<?> type = returned.isAssignableFrom(named) ? named : returned;
             Set<String> notStored = notStoredOf(type);
-            // An abstract class does not show which fields its objects have.
-            Set<String> names = Modifier.isAbstract(type.getModifiers()) ? Set.of() : onlyReadOf(type, reader, config);
+            Set<String> names = onlyReadOf(type, reader, config);
             onlyRead.put(bean.getBeanClass(), names);
             notStored.addAll(names);
             notStored.forEach(name -> reader.removeProperty(PropertyName.construct(name)));

@@ -522,10 +522,12 @@ class JsonStatesTest {
     }
 
     @Test
-    void aBuilderMayDeclareASupertype() {
-        for (Class<?> type : List.of(Priced.class, Sale.class)) {
-            assertThat(save(type, "{'cents':5,'newer':1}", was -> was)).isEqualTo("{'cents':5,'newer':1}");
-        }
+    void aBuilderMayReturnASupertypeIfTheDeclaredClassShowsItsFields() {
+        String stored = "{'cents':5,'newer':1}";
+
+        assertThat(save(Sale.class, stored, was -> was)).isEqualTo(stored);
+        assertThatThrownBy(() -> new JsonStates<>(Priced.class).write(new Sale()))
+                .hasMessageContaining("'cents'");
     }
 
     static final class Taxed {
