@@ -289,10 +289,13 @@ public final class Agent {
                 "another program of this node has registered " + Refusal.quoted(description.id())
                         + ": choose another id");
         room.claim(after, view.heapBytesBeside(node));
-        return records.write(id, after)
-                .thenCompose(written -> isNew
-                        ? maintenances.markAhead(description.definition(), idInCatalogue(description))
-                        : PortThread.done());
+        return isNew
+                ? maintenances
+                        .endFormer(description.definition(), idInCatalogue(description))
+                        .thenCompose(ended -> records.write(id, after))
+                        .thenCompose(
+                                written -> maintenances.markAhead(description.definition(), idInCatalogue(description)))
+                : records.write(id, after);
     }
 
     private String idInCatalogue(Description description) {

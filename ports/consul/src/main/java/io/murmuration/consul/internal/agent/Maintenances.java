@@ -118,14 +118,28 @@ public final class Maintenances {
             return PortThread.done();
         }
         Bytes mark = Maintenance.key(definition.service(), id);
+        Txn txn = new Txn(
+                List.of(Compare.unchangedSince(entry.key(), entry.modRevision()), Compare.absent(mark)),
+                List.of(markOfNode(definition, id)),
+                List.of());
+        return thread.take(kv.commitRecipe(txn)).handle((result, failure) -> null);
+    }
+
+    private Op markOfNode(ServiceDefinition definition, String id) {
         String address = definition.address().isEmpty() ? node : definition.address();
         ServiceInstance instance = new ServiceInstance(
                 definition.service(), id, address, definition.port(), Map.of(), node, 0, Health.CRITICAL, "");
-        Txn txn = new Txn(
-                List.of(Compare.unchangedSince(entry.key(), entry.modRevision()), Compare.absent(mark)),
-                List.of(Op.put(mark, Maintenance.encode(instance, reasonOfNode()))),
-                List.of());
-        return thread.take(kv.commitRecipe(txn)).handle((result, failure) -> null);
+        return Op.put(Maintenance.key(definition.service(), id), Maintenance.encode(instance, reasonOfNode()));
+    }
+
+    /** Keeps a new instance from inheriting the mark that a former one has left, as in an outage. */
+    CompletionStage<?> endFormer(ServiceDefinition definition, String id) {
+        Bytes mark = Maintenance.key(definition.service(), id);
+        if (!view.marks().contains(mark)) {
+            return PortThread.done();
+        }
+        Op end = reasonOfNode().isEmpty() ? new Op.Delete(KeyRange.single(mark), false) : markOfNode(definition, id);
+        return thread.take(kv.commitRecipe(Txn.onlyIf(Compare.unchangedSince(mark, view.revisionOf(mark)), end)));
     }
 
     /** Removes the mark of an instance that has gone, unless it has a successor, and waits for the view. */

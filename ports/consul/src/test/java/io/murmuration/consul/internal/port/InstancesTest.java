@@ -20,6 +20,7 @@ import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
+import io.murmuration.services.catalog.Maintenance;
 import io.murmuration.services.internal.ConsulFigures;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.ClusterSettings;
@@ -348,6 +349,20 @@ class InstancesTest {
         one.register(WEB);
 
         assertThat(inRotation("web")).hasSize(1);
+    }
+
+    @Test
+    void aNewInstanceInheritsNoMarkThatAnOutageHasLeft() {
+        one.register(WEB);
+        ServiceInstance former = cluster.await(services.list("web")).get(0);
+        one.put("agent/service/deregister/web", "");
+        Op mark = Op.put(Maintenance.key("web", former.id()), Maintenance.encode(former, "left"));
+        cluster.await(first.coordination().kv().commitRecipe(Txn.of(mark)));
+        pass(1);
+
+        one.register(WEB);
+
+        assertThat(inRotation("web")).containsExactly(former.id());
     }
 
     @Test
