@@ -109,7 +109,7 @@ final class LeaderTracker {
         };
     }
 
-    /** A call without time for two whole tries passes silent endpoints over, or tries them in turn. */
+    /** A call without time for two tries passes silent endpoints over, or tries them in turn. */
     private @Nullable Endpoint nearestFor(Call call, long nowNanos) {
         Endpoint nearest = usableFrom(call.nextEndpoint, nowNanos);
         if (nearest != null

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A random client calls at a steady rate through an outage. Soon after that, each call succeeds. */
+/** A random client calls at a steady rate through an outage. Soon after, each call succeeds. */
 class SteadyCallsTest {
 
     private static final List<String> ENDPOINTS = List.of("a", "b", "c");

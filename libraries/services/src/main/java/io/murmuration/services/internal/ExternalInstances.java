@@ -226,7 +226,7 @@ public final class ExternalInstances {
                 return CompletableFuture.completedStage(false);
             }
             Op put = new Op.Put(mark, Maintenance.encode(known.get(), reason), 0, false);
-            // A mark that came after the instance has gone would keep its successor out of rotation.
+            // A mark that comes after its instance has gone keeps a successor out of rotation.
             boolean isRegistered = read.entries().get(0).key().equals(key);
             return kv.commitRecipe(Txn.onlyIf(Compare.present(isRegistered ? key : mark), put))
                     .thenCompose(done -> done.succeeded()

@@ -29,7 +29,7 @@ public final class JsonStates<T> {
             return state;
         }
 
-        /** @throws IllegalStateException if a field that its classes do not have has a value */
+        /** Throws {@link IllegalStateException} if one of those fields has a value. */
         public void requireWhole() {
             unknown.requireNoValue();
         }

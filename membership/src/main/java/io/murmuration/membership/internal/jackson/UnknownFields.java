@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The fields of a stored state that its classes do not have. Each belongs to the object that was
  * read with it, wherever the application moves that. Only the next state itself inherits any: of
  * another new object, nothing shows whose successor it is. Nor does anything show whether an object
- * has gone on purpose, into a message, or because a set took it for another. So none of them may go.
+ * has gone on purpose, into a message, or because a set took it for another. So none may go.
  */
 final class UnknownFields {
 
@@ -203,7 +203,7 @@ final class UnknownFields {
                 .findFirst();
     }
 
-    /** An object without such a field counts too, since it may be taken for one of its class that has it. */
+    /** An object without such a field counts too, as it may be taken for one that has it. */
     private void findRequired(Set<Object> written) throws IOException {
         Map<Class<?>, Field> filled = new HashMap<>();
         for (Object owner : byObject.keySet()) {

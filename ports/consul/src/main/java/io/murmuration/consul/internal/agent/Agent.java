@@ -243,7 +243,7 @@ public final class Agent {
                                         sender.did(action, "instance " + Refusal.quoted(id));
                                     }
                                     if (after == null) {
-                                        // A successor has its turn when the mark of a maintenance has gone.
+                                        // A successor waits until a maintenance has ended.
                                         return awaitPublication(made);
                                     }
                                     seen.add(made.toCompletableFuture());

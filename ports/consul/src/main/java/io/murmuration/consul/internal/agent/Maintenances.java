@@ -132,7 +132,7 @@ public final class Maintenances {
         return Op.put(Maintenance.key(definition.service(), id), Maintenance.encode(instance, reasonOfNode()));
     }
 
-    /** Keeps a new instance from inheriting the mark that a former one has left, as in an outage. */
+    /** Keeps a new instance from inheriting a mark that an outage has left. */
     CompletionStage<?> endFormer(ServiceDefinition definition, String id) {
         Bytes mark = Maintenance.key(definition.service(), id);
         if (!view.marks().contains(mark)) {
@@ -142,7 +142,7 @@ public final class Maintenances {
         return thread.take(kv.commitRecipe(Txn.onlyIf(Compare.unchangedSince(mark, view.revisionOf(mark)), end)));
     }
 
-    /** Removes the mark of an instance that has gone, unless it has a successor, and waits for the view. */
+    /** Removes the mark of an instance that has gone without a successor. Waits for the view. */
     CompletionStage<Void> endWith(String service, String id) {
         Bytes mark = Maintenance.key(service, id);
         Txn end =
