@@ -89,6 +89,7 @@ public final class MemoryPort {
 
         private final Map<String, String> metadata;
         public final EtcdCall call;
+        private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
         private volatile boolean full;
         public volatile boolean crowded;
         public volatile InetAddress local = InetAddress.getLoopbackAddress();
@@ -107,6 +108,13 @@ public final class MemoryPort {
 
         public void endRequests() {
             thread.execute(call::requestsEnded);
+        }
+
+        /** Keeps the answers of the store from the call meanwhile. */
+        public void pauseDuring(Runnable steps) {
+            resumed = new CompletableFuture<>();
+            steps.run();
+            resumed.complete(null);
         }
 
         public void cancel() {
@@ -147,7 +155,9 @@ public final class MemoryPort {
 
         @Override
         public Executor executor() {
-            return thread;
+            return task -> {
+                var unused = resumed.thenRun(() -> thread.execute(task));
+            };
         }
 
         @Override

@@ -94,12 +94,11 @@ class WholeReadTest {
         MemoryPort.Client<RangeResponse> client = port.open("etcdserverpb.KV/Range", Map.of());
         long sent = cluster.await(coordination.kv().status()).revision();
 
-        port.atOnce(() -> {
+        client.pauseDuring(() -> {
             client.request(KvClient.parse(ALL, RangeRequest.class)).endRequests();
-            var unused = coordination.kv().get("a").thenRun(() -> {
-                coordination.kv().put("d", "");
-                coordination.kv().compact(sent + 1);
-            });
+            cluster.time().advance(Duration.ofMillis(200));
+            cluster.await(coordination.kv().put("d", ""));
+            cluster.await(coordination.kv().compact(sent + 1));
         });
 
         assertThat(keys(client.await(0))).containsExactly("a", "b", "c", "d");
