@@ -291,7 +291,7 @@ final class RequestRetrier {
             noteRedirect(from, elsewhere.endpoint());
         } else if (response instanceof Response.Group group && !leads(group)) {
             noteRedirect(from, leaderOf(group.status()));
-        } else if (response instanceof Failed) {
+        } else if (response instanceof Failed failed && !isOfLeader(failed)) {
             leaderTracker.notLeader(from, null);
         } else if (leaderTracker.searchesBeside(from)) {
             // The waiting calls would overtake that one.
@@ -411,15 +411,27 @@ final class RequestRetrier {
             return;
         }
         call.nextEndpoint = leaderTracker.indexAfter(from);
-        boolean ofThisMoment = why.reason() == Reason.OVERLOADED || why.reason() == Reason.DEADLINE;
-        if (call.route == Call.Route.LEADER && !ofThisMoment) {
+        if (call.route == Call.Route.LEADER && !isOfThisMoment(why)) {
             leaderTracker.notLeader(from, null);
         }
-        if (call.refusals > 0 && call.refusals < leaderTracker.size()) {
+        if (call.route == Call.Route.LEADER && isOfLeader(why) && leaderTracker.leads(from)) {
+            // The leader may refuse this call for long, and yet take those that wait behind it.
+            sendOrWait(call, nowNanos);
+            leaderFound(nowNanos);
+        } else if (call.refusals > 0 && call.refusals < leaderTracker.size()) {
             sendOrWait(call, nowNanos);
         } else {
             backOff(call, nowNanos);
         }
+    }
+
+    private static boolean isOfThisMoment(Failed why) {
+        return why.reason() == Reason.OVERLOADED || why.reason() == Reason.DEADLINE;
+    }
+
+    /** Returns whether only a leader refuses so, as one without a permit or room for a session. */
+    private static boolean isOfLeader(Failed why) {
+        return isOfThisMoment(why) && !why.message().equals(Failed.QUEUE_FULL);
     }
 
     /** A node waits for room for its own session. The caller of a lease is told at once. */

@@ -34,6 +34,9 @@ public sealed interface Response {
         /** How every release begins its refusal of one session or lease too many. */
         public static final String SESSION_LIMIT = "session limit reached";
 
+        /** The message of a replica whose queue is full, whether it leads or not. */
+        public static final String QUEUE_FULL = "too many requests wait at this replica: retry later";
+
         /** The refusal of a command in order that has overtaken another one. */
         public static final String OUT_OF_ORDER = "an earlier command of the session is not done yet";
     }

@@ -16,7 +16,7 @@ record Refusal(Outcome outcome, Reason reason, String message) {
             Reason.OVERLOADED,
             "the session has too many unacknowledged requests: wait for their answers and acknowledge them first");
     static final Refusal OUT_OF_ORDER = notDone(Reason.OVERLOADED, Response.Failed.OUT_OF_ORDER);
-    static final Refusal OVERLOADED = notDone(Reason.OVERLOADED, "too many requests wait at this replica: retry later");
+    static final Refusal OVERLOADED = notDone(Reason.OVERLOADED, Response.Failed.QUEUE_FULL);
     static final Refusal LAGS =
             notDone(Reason.UNAVAILABLE, "this replica has fallen behind the majority, ask another one");
     static final Refusal SESSIONS_FULL = notDone(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RoutingTest {
@@ -414,6 +415,27 @@ class RoutingTest {
         assertThat(rig.failure(call).reason()).isEqualTo(Reason.FUTURE_REVISION);
         assertThat(rig.sent).hasSize(1);
         assertThat(rig.core.underWay()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEADLINE", "OVERLOADED"})
+    void aCallThatTheLeaderRefusesForNowHoldsNoOthersUpAndStaysBeforeThem(Reason reason) {
+        long first = query();
+        long second = query();
+        fail("a", first, Outcome.NOT_DONE, reason);
+
+        assertThat(rig.sent).extracting(one -> one.request().id()).containsExactly(first, first, second);
+        assertThat(rig.sent).allMatch(one -> one.endpoint().equals("a"));
+    }
+
+    @Test
+    void aFullQueueDoesNotShowTheLeader() {
+        long first = query();
+        query();
+        rig.answer("a", new Response.Failed(first, Outcome.NOT_DONE, Reason.OVERLOADED, Response.Failed.QUEUE_FULL, 0));
+        rig.pass(20);
+
+        assertThat(rig.sent).extracting(ClientRig.Sent::endpoint).containsExactly("a", "b");
     }
 
     @Test

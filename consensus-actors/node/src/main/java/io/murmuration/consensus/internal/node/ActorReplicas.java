@@ -139,7 +139,7 @@ record ActorReplicas(
         GroupClient store = hosts.calls(Coordination.STORE);
         // While the store pauses, only such a read lets this node relieve a voter.
         ReadMode recent = new ReadMode.Stale(Duration.ofSeconds(1));
-        new Kv(store)
+        new Kv(store.within(Duration.ofSeconds(2)))
                 .status()
                 .exceptionallyCompose(
                         failure -> store.query(recent, StoreCodec::encodeFullStatus, StoreCodec::decodeStatus))
