@@ -71,12 +71,15 @@ class ZooKeeperConformanceTest {
      * lost connection before it fails its queued calls, so the next command can be among them.
      * {@code CuratorCache} reads a new node before it reports it, and reports a deletion at once.
      * {@code watches} reads without {@code sync} what a client of another node has just written.
+     * {@code testKilledSession} ends the client's session while the waiter may be within a call,
+     * and that waiter then hangs in the client, with a real ZooKeeper too.
      */
     private static final Map<String, String> RACES = Map.of(
             "FAILS Sessions: ", "wanted [SUSPENDED], got [CONNECTED, SUSPENDED",
             "FAILS Caches: the tree tells",
                     "got [NODE_CREATED /b, NODE_CHANGED /b, NODE_DELETED /a, NODE_CREATED /b/deep]",
             "FAILS TestInterProcessMutex.testReentrant2Threads: ", "expected: <false> but was: <true>",
+            "FAILS TestInterProcessMutex.testKilledSession: ", "expected: <true> but was: <false>",
             "FAILS watches: ChildrenWatch does", "wanted [[], ['y']], got [['x'], [], ['y']]",
             "FAILS watches: ", "what is there: wanted [b'c'], got [b'b', b'c']",
             "FAILS request-too-large", "-> numChildren = 0\n    +> KeeperErrorCode = ConnectionLoss for /cli-big");
