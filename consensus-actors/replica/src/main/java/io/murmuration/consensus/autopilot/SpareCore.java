@@ -3,6 +3,7 @@ package io.murmuration.consensus.autopilot;
 import io.murmuration.consensus.autopilot.Spares.Advice;
 import io.murmuration.consensus.bootstrap.Fleet;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,12 @@ public final class SpareCore {
 
         /** Returns whether the node wants a replica, however many others have one. */
         boolean wantsReplica();
+
+        /** Returns whether gossip does not reach the node, and no backup would keep the store. */
+        boolean isIsolated();
+
+        /** Returns the nodes of the replicas as the group has named them; none without a leader. */
+        List<String> surveyHolders();
 
         /** Asks the leader for the size of the store, then calls {@link SpareCore#answered}. */
         void askWhetherStoreFits();
@@ -93,7 +100,7 @@ public final class SpareCore {
         if (node.hasBegun()) {
             return withReplica(fleet, nowNanos);
         }
-        Advice advice = node.wantsReplica() ? Advice.TAKE : spares.withoutReplica(fleet, nowNanos);
+        Advice advice = node.wantsReplica() ? Advice.TAKE : withoutReplica(fleet, nowNanos);
         boolean needed = !ready || isUnfit() || advice == Advice.TAKE;
         if (needed && (!known || nowNanos - knownUntilNanos >= 0)) {
             ask();
@@ -103,6 +110,13 @@ public final class SpareCore {
             becomeReady();
         }
         return needed || advice == Advice.WAIT;
+    }
+
+    private Advice withoutReplica(Fleet fleet, long nowNanos) {
+        List<String> holders = node.isIsolated() ? node.surveyHolders() : List.of();
+        return holders.isEmpty()
+                ? spares.withoutReplica(fleet, nowNanos)
+                : spares.whileIsolated(fleet, holders, nowNanos);
     }
 
     private boolean withReplica(Fleet fleet, long nowNanos) {
@@ -117,7 +131,7 @@ public final class SpareCore {
             becomeReady();
         }
         OwnReplica store = node.store();
-        Advice advice = store == null || node.wantsReplica()
+        Advice advice = store == null || node.wantsReplica() || node.isIsolated()
                 ? Advice.STAY
                 : spares.withReplica(fleet, store.learners(), nowNanos);
         if (advice == Advice.GIVE_UP) {

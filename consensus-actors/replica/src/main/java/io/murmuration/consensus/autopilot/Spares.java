@@ -30,6 +30,7 @@ public final class Spares {
     /** After this time the next node takes a replica, if the one before it has not. */
     private static final long TURN_NANOS = 5_000_000_000L;
 
+    private static final long ISOLATED_TURN_NANOS = 2_000_000_000L;
     private static final long SURPLUS_NANOS = 10_000_000_000L;
 
     /** A rolling update stops the oldest instances first. */
@@ -81,6 +82,25 @@ public final class Spares {
             load.merge(next.zone(), 1, Integer::sum);
         }
         return candidates.isEmpty() ? Advice.STAY : Advice.WAIT;
+    }
+
+    /**
+     * Advises a node that has no replica, and that gossip does not reach. It cannot hear that the
+     * holders leave, so up to twice as many nodes take a replica beforehand (T-10).
+     *
+     * @param holders the nodes of the replicas, as the group itself names them
+     */
+    Advice whileIsolated(Fleet fleet, Collection<String> holders, long nowNanos) {
+        long waited = lasted(Math.max(0, 2 * wanted - holders.size()), nowNanos);
+        // Any number of the nodes before this one may have left, so the turns double.
+        long turns = (long) missing << Math.min(waited / ISOLATED_TURN_NANOS, Short.SIZE);
+        boolean isDue = fleet.instances().stream()
+                .filter(each -> each.isEligible() && each.isFor(cluster))
+                .filter(each -> !each.holds(cluster) && !holders.contains(each.name()))
+                .sorted(NEWEST_FIRST)
+                .limit(turns)
+                .anyMatch(each -> each.name().equals(fleet.self()));
+        return isDue ? Advice.TAKE : Advice.WAIT;
     }
 
     /**

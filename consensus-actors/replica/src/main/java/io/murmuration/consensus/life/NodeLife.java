@@ -206,7 +206,14 @@ public final class NodeLife {
             disputes = does;
             advertise();
         }
-        if (!founders.isEmpty() && !does && !isSurveyDue && order != Order.STOP) {
+        if (!founders.isEmpty() && !does) {
+            surveyAgain();
+        }
+    }
+
+    /** Asks the replicas for their status, at most once a second, and looks again after that. */
+    void surveyAgain() {
+        if (!isSurveyDue && order != Order.STOP) {
             isSurveyDue = true;
             process.surveyAgain();
             process.after(LOOK_UP, () -> {

@@ -14,6 +14,7 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.bootstrap.TransientBootstrap;
 import io.murmuration.consensus.life.NodeProcess.Level;
+import io.murmuration.consensus.recovery.Survey;
 import io.murmuration.membership.member.Address;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -252,6 +253,21 @@ final class Stay implements TransientBootstrap.Effects, SpareCore.Node {
     @Override
     public boolean wantsReplica() {
         return replicas.isWanted();
+    }
+
+    @Override
+    public boolean isIsolated() {
+        return !replicas.hasArbiter() && process.view().isolated();
+    }
+
+    @Override
+    public List<String> surveyHolders() {
+        life.surveyAgain();
+        Survey survey = process.survey();
+        return survey.bestInformed().filter(status -> survey.hasLeader()).stream()
+                .flatMap(status -> status.replicas().stream())
+                .map(each -> each.address().node())
+                .toList();
     }
 
     @Override

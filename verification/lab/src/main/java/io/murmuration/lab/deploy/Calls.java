@@ -67,7 +67,11 @@ final class Calls implements ClientEffects {
     }
 
     void read(byte[] query, long withinNanos, Then then) {
-        began(core.query(ReadMode.LINEARIZABLE, query, host.now() + withinNanos, host.now()), then);
+        read(ReadMode.LINEARIZABLE, query, withinNanos, then);
+    }
+
+    void read(ReadMode mode, byte[] query, long withinNanos, Then then) {
+        began(core.query(mode, query, host.now() + withinNanos, host.now()), then);
     }
 
     void write(byte[] command, long withinNanos, Then then) {

@@ -47,7 +47,11 @@ record DeployPlan(
         /** Gossip tells no node that another one is leaving. */
         DEAF,
         /** Only nodes that have known a member hear that it has left, and they pass that on. */
-        UNKNOWN_DEAD
+        UNKNOWN_DEAD,
+        /** No gossip passes while instances stop. */
+        ISOLATED,
+        /** In the end, all instances are replaced while the store pauses for its arbiter. */
+        REPLACED_IN_PAUSE
     }
 
     static final long MILLI = 1_000_000;
@@ -133,6 +137,21 @@ record DeployPlan(
                 Fault.draw(random, 0, Action.RECREATE, 2 * SECOND), Fault.draw(random, 1, Action.SCALE, 2 * SECOND));
         Set<Feature> features = EnumSet.of(Feature.DEAF, random.nextBoolean() ? Feature.PAUSED : Feature.DEAF);
         return new DeployPlan(seed, 5, 3, features, 40 * MILLI, 20 * MILLI, steps);
+    }
+
+    /** Returns the same with more instances than replicas, and without any gossip. */
+    static DeployPlan isolated(long seed) {
+        DeployPlan deaf = deaf(seed);
+        Set<Feature> features = EnumSet.of(Feature.ISOLATED);
+        features.addAll(deaf.without(Feature.DEAF).features);
+        return new DeployPlan(
+                seed, 8 + (int) (seed % 12), 3, features, deaf.gossipNanos, deaf.spreadNanos, deaf.faults);
+    }
+
+    /** Returns a run whose rollout does not wait for readiness, and meets a store that pauses. */
+    static DeployPlan replacedInPause(long seed) {
+        Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.LEASE, Feature.REPLACED_IN_PAUSE);
+        return new DeployPlan(seed, 1 + (int) (seed % 7), 1, features, 40 * MILLI, 20 * MILLI, List.of());
     }
 
     boolean has(Feature feature) {

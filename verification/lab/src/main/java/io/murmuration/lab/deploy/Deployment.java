@@ -74,6 +74,9 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 }
             }
             settle();
+            if (plan().has(DeployPlan.Feature.REPLACED_IN_PAUSE)) {
+                replaceInPause();
+            }
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
         }
@@ -128,6 +131,22 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             case RETURN -> crashAndReturn(step);
             default -> lose(step);
         }
+    }
+
+    private void replaceInPause() {
+        List<Pod> old = staying();
+        long cluster = old.get(0).known;
+        troubles.setArbiterAway(true);
+        simulation().runUntil(nowNanos() + plan().lease().toNanos() + random.nextLong(10 * SECOND));
+        for (List<Pod> batch :
+                random.nextBoolean() ? List.of(old) : old.stream().map(List::of).toList()) {
+            start(batch.size());
+            simulation().runUntil(nowNanos() + SECOND + random.nextLong(3 * SECOND));
+            retire(batch, true);
+        }
+        troubles.setArbiterAway(false);
+        Invariant.HANDED_OVER.require(judge.lives(cluster), () -> "the store has ended with " + old);
+        settle();
     }
 
     private void scale(int wanted) {
@@ -252,9 +271,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             if (!plan().isTransient()) {
                 return false;
             }
-            await(
-                    () -> !troubles.areUnderWay() && pods.stream().noneMatch(pod -> pod.exists() && pod.stopping),
-                    () -> "faults or instances do not end");
+            await(() -> !troubles.areUnderWay() && !isAnyStopping(), () -> "faults or instances do not end");
             stepNanos = nowNanos();
             for (int tries = plan().hasArbiter() && random.nextBoolean() ? 5 : 0; tries > 0 && isLost(); tries--) {
                 recover();
@@ -310,7 +327,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     }
 
     private String unsettled() {
-        boolean calm = isReady() && pods.stream().noneMatch(pod -> pod.exists() && pod.stopping);
+        boolean calm = isReady() && !isAnyStopping();
         return calm ? judge.unsettled(staying()) : staying() + " do not get ready";
     }
 
@@ -441,7 +458,15 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     }
 
     boolean isPaused() {
-        return plan().has(DeployPlan.Feature.PAUSED) && pods.stream().anyMatch(pod -> pod.exists() && pod.stopping);
+        return plan().has(DeployPlan.Feature.PAUSED) && isAnyStopping();
+    }
+
+    boolean lacksGossip() {
+        return plan().has(DeployPlan.Feature.ISOLATED) && isAnyStopping();
+    }
+
+    private boolean isAnyStopping() {
+        return pods.stream().anyMatch(pod -> pod.exists() && pod.stopping);
     }
 
     List<Node> nodes() {

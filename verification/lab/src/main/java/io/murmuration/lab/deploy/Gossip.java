@@ -59,6 +59,7 @@ final class Gossip {
     private final TreeMap<String, Rumour> known = new TreeMap<>();
     private final Map<String, Integer> missedRounds = new HashMap<>();
     private long version;
+    private int unheardRounds;
 
     /** Equal for equal views, which need no exchange. */
     private long digest;
@@ -109,6 +110,9 @@ final class Gossip {
     }
 
     private void hear(Rumour rumour) {
+        if (world.lacksGossip() && rumour.node() != node) {
+            return;
+        }
         if (world.plan().has(DeployPlan.Feature.DEAF)
                 && rumour.node() != node
                 && rumour.node().pod.stopping
@@ -136,8 +140,18 @@ final class Gossip {
         return other.running && !other.isPaused() && world.troubles.connects(node.place, other.place);
     }
 
+    private boolean isIsolated() {
+        return unheardRounds >= patienceRounds;
+    }
+
     private void round() {
         node.after(DeployPlan.SECOND, this::round);
+        boolean wasIsolated = isIsolated();
+        unheardRounds = world.lacksGossip() ? unheardRounds + 1 : 0;
+        if (isIsolated() != wasIsolated) {
+            view = null;
+            node.membersChanged();
+        }
         List<Node> peers = new ArrayList<>(world.nodes());
         peers.removeIf(other -> other == node || !reaches(other));
         if (!peers.isEmpty()) {
@@ -170,7 +184,7 @@ final class Gossip {
         if (view == null) {
             TreeMap<String, Member> members = new TreeMap<>();
             known.forEach((name, each) -> members.put(name, each.member()));
-            view = new MembershipView(1, version, id.name(), members, false);
+            view = new MembershipView(1, version, id.name(), members, isIsolated());
         }
         return view;
     }

@@ -1,5 +1,6 @@
 package io.murmuration.lab.deploy;
 
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.autopilot.HandoverCore;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Standing;
@@ -14,6 +15,7 @@ import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.lab.raft.VirtualDisk;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -143,10 +145,15 @@ final class Hosted implements LocalReplicas {
 
     @Override
     public void askWhetherStoreFits(Consumer<@Nullable String> then) {
-        node.calls.read(
-                StoreCodec.encodeStatus(),
-                5 * DeployPlan.SECOND,
-                response -> then.accept(response == null ? null : ""));
+        byte[] query = StoreCodec.encodeStatus();
+        node.calls.read(query, 2 * DeployPlan.SECOND, first -> {
+            if (first == null) {
+                ReadMode recent = new ReadMode.Stale(Duration.ofSeconds(1));
+                node.calls.read(recent, query, 3 * DeployPlan.SECOND, next -> then.accept(next == null ? null : ""));
+            } else {
+                then.accept("");
+            }
+        });
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.murmuration.consensus.life.NodeLife.State;
 import io.murmuration.consensus.life.NodeProcess;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.Survey;
+import io.murmuration.consensus.store.StoreCodec;
 import io.murmuration.lab.simulation.Violation;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.MemberState;
@@ -89,6 +90,14 @@ final class Node extends Host implements NodeProcess {
         note("starts" + (pod.zone.isEmpty() ? "" : " in " + pod.zone));
         life.refresh();
         gossip.start();
+        if (plan.has(DeployPlan.Feature.REPLACED_IN_PAUSE)) {
+            read();
+        }
+    }
+
+    /** The application makes its calls with the client that the node needs for its handover. */
+    private void read() {
+        calls.read(StoreCodec.encodeStatus(), 60 * SECOND, response -> after(100 * MILLI, this::read));
     }
 
     void note(String what) {

@@ -32,6 +32,7 @@ final class Troubles {
     private final List<Fault<Action>> outages = new ArrayList<>();
     private final List<Island> islands = new ArrayList<>();
     private int shaking;
+    private boolean isArbiterAway;
     private int underWay;
     private long lastNanos = Long.MIN_VALUE;
 
@@ -232,8 +233,14 @@ final class Troubles {
         return true;
     }
 
+    void setArbiterAway(boolean isAway) {
+        world.note("arbiter", isAway ? "is away for all" : "is back");
+        isArbiterAway = isAway;
+    }
+
     boolean reachesArbiter(int place) {
-        return outages.stream().noneMatch(each -> isForAll(each) || side(each, place))
+        return !isArbiterAway
+                && outages.stream().noneMatch(each -> isForAll(each) || side(each, place))
                 && islands.stream()
                         .noneMatch(
                                 each -> !each.reachesArbiter() && each.places().contains(place));

@@ -58,6 +58,24 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void anInstanceWithoutAReplicaKeepsTheStoreAlsoIfNoGossipReachesIt() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
+            SeedRun run = DeployPlan.isolated(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
+    void aStoreThatPausesForItsArbiterMovesToNewInstances() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
+            SeedRun run = DeployPlan.replacedInPause(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void aBackupThatTheRecordDoesNotNameOutlastsAClaimFromAReplica() {
         assertHolds(4219, 10512, 19014, 22471, 26026);
     }

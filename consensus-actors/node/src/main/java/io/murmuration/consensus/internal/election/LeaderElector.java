@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects an {@link ElectionParticipant} with a session, requests, a clock and a timer. Only its
- * owner uses it. Contains no rules.
+ * owner uses it. The rules of the election are in the participant.
  */
 public final class LeaderElector implements ElectionParticipant.Effects {
 
