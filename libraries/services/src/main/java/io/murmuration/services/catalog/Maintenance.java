@@ -20,6 +20,11 @@ public final class Maintenance {
 
     private static final String ABSENT = "not registered";
 
+    /** The process in a mark. Earlier releases write no lasting marks, and read both alike. */
+    private static final long PLAIN = 1;
+
+    private static final long LASTING = 2;
+
     private Maintenance() {}
 
     /** Returns the key of the mark of an instance. */
@@ -38,8 +43,22 @@ public final class Maintenance {
         return text.endsWith(END) ? Bytes.of(text.substring(0, text.length() - END.length())) : key;
     }
 
-    /** Returns the value of the mark of an instance. */
+    /** Returns whether a decoded mark stays when its instance leaves Consul's port. */
+    public static boolean isLasting(ServiceInstance mark) {
+        return mark.uid() == LASTING;
+    }
+
+    /** Returns the value of an operator's mark, which lasts until it is ended. */
+    public static Bytes encodeLasting(ServiceInstance instance, String reason) {
+        return encode(instance, reason, LASTING);
+    }
+
+    /** Returns the value of a mark that Consul's port ends with its instance. */
     public static Bytes encode(ServiceInstance instance, String reason) {
+        return encode(instance, reason, PLAIN);
+    }
+
+    private static Bytes encode(ServiceInstance instance, String reason, long process) {
         return InstanceCodec.encode(new ServiceInstance(
                 instance.service(),
                 instance.id(),
@@ -47,7 +66,7 @@ public final class Maintenance {
                 instance.port(),
                 Collections.emptyMap(),
                 "maintenance",
-                1,
+                process,
                 Health.CRITICAL,
                 reason.isBlank() ? "no reason given" : reason));
     }

@@ -225,7 +225,7 @@ public final class ExternalInstances {
             if (known.isEmpty()) {
                 return CompletableFuture.completedStage(false);
             }
-            Op put = new Op.Put(mark, Maintenance.encode(known.get(), reason), 0, false);
+            Op put = new Op.Put(mark, Maintenance.encodeLasting(known.get(), reason), 0, false);
             // A mark that comes after its instance has gone keeps a successor out of rotation.
             boolean isRegistered = read.entries().get(0).key().equals(key);
             return kv.commitRecipe(Txn.onlyIf(Compare.present(isRegistered ? key : mark), put))

@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.api.Txn;
+import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
@@ -71,10 +72,17 @@ public final class Maintenances {
         return sender.mayWrite(List.of(Sender.service(service)))
                 .thenCompose(allowed -> {
                     String marked = enable ? own : reasonOfNode();
-                    return thread.take(
-                            marked.isEmpty()
-                                    ? services.endMaintenance(service, instance.id())
-                                    : services.beginMaintenance(service, instance.id(), marked));
+                    Bytes mark = Maintenance.key(service, instance.id());
+                    if (marked.isEmpty()) {
+                        return thread.take(services.endMaintenance(service, instance.id()));
+                    } else if (enable && view.isLasting(mark)) {
+                        return thread.take(services.beginMaintenance(service, instance.id(), marked));
+                    }
+                    // A mark that comes after its instance has gone would stay.
+                    Txn begin = Txn.onlyIf(
+                            Compare.present(InstanceCodec.key(service, instance.id())),
+                            Op.put(mark, Maintenance.encode(instance, marked)));
+                    return thread.take(kv.commitRecipe(begin)).thenApply(TxnResult::succeeded);
                 })
                 .thenCompose(done -> {
                     sender.did(
@@ -135,7 +143,7 @@ public final class Maintenances {
     /** Keeps a new instance from inheriting a mark that an outage has left. */
     CompletionStage<?> endFormer(ServiceDefinition definition, String id) {
         Bytes mark = Maintenance.key(definition.service(), id);
-        if (!view.marks().contains(mark)) {
+        if (!view.endsWithInstance(mark)) {
             return PortThread.done();
         }
         Op end = reasonOfNode().isEmpty() ? new Op.Delete(KeyRange.single(mark), false) : markOfNode(definition, id);
@@ -148,7 +156,7 @@ public final class Maintenances {
         Txn end =
                 Txn.onlyIf(Compare.absent(InstanceCodec.key(service, id)), new Op.Delete(KeyRange.single(mark), false));
         return view.caughtUp(service, id)
-                .thenCompose(seen -> view.marks().contains(mark)
+                .thenCompose(seen -> view.endsWithInstance(mark)
                         ? thread.take(kv.commitRecipe(end)).thenCompose(ended -> view.caughtUp(service, id))
                         : PortThread.done());
     }

@@ -131,7 +131,7 @@ public final class Sweep {
 
     private CompletionStage<Void> unmark(Stream<Bytes> marks, Compare guard) {
         Map<Bytes, Op> deletes = new LinkedHashMap<>();
-        marks.filter(view.marks()::contains).forEach(mark -> deletes.put(mark, delete(mark)));
+        marks.filter(view::endsWithInstance).forEach(mark -> deletes.put(mark, delete(mark)));
         return Maintenances.write(kv, thread, view, guard, deletes);
     }
 

@@ -352,6 +352,23 @@ class InstancesTest {
     }
 
     @Test
+    void theMarkOfAnOperatorOutlastsTheRegistrationAndTheProgramsOwnMaintenance() {
+        one.register(WEB);
+        String id = cluster.await(services.list("web")).get(0).id();
+        cluster.await(services.beginMaintenance("web", id, "new disk"));
+        pass(1);
+
+        one.put("agent/service/maintenance/web?enable=true", "");
+        one.put("agent/service/deregister/web", "");
+        one.register(WEB);
+
+        assertThat(inRotation("web")).isEmpty();
+        cluster.await(services.endMaintenance("web", id));
+        pass(1);
+        assertThat(inRotation("web")).containsExactly(id);
+    }
+
+    @Test
     void aNewInstanceInheritsNoMarkThatAnOutageHasLeft() {
         one.register(WEB);
         ServiceInstance former = cluster.await(services.list("web")).get(0);
