@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how long a node that stops waits for its replica of one group to be relieved. The node
@@ -70,6 +71,12 @@ public final class Departure {
     private int leaderChanges;
     private boolean hasHadLastChance;
 
+    /** Since when gossip takes all heirs for dead, although one answers the leader; else null. */
+    private @Nullable Long disownedNanos;
+
+    /** Whether that has lasted, so that the autopilot will promote none. */
+    private boolean isHeirDisowned;
+
     /** @param patienceNanos for how long it waits for other nodes */
     public Departure(long replica, boolean isTransient, long nowNanos, long patienceNanos) {
         this.replica = replica;
@@ -103,7 +110,10 @@ public final class Departure {
      */
     public boolean extendForHeir(List<ReplicaStatus> replicas, GroupView group, long nowNanos) {
         ReplicaInfo own = group.replica(replica);
-        if (own == null || !own.voter() || group.replicaInfos().stream().anyMatch(any -> any.voter() && any.stays())) {
+        if (isHeirDisowned
+                || own == null
+                || !own.voter()
+                || group.replicaInfos().stream().anyMatch(any -> any.voter() && any.stays())) {
             return false;
         }
         List<Long> behind = group.heirsOf(own).stream()
@@ -146,7 +156,9 @@ public final class Departure {
         if (own == null) {
             step = STOP;
         } else if (isTransient) {
-            step = forGood(status, group, fleet, paused || isOld(status) || isRestless(), nowNanos);
+            lookForDisowned(status, group, nowNanos);
+            boolean byItself = paused || isOld(status) || isRestless() || isHeirDisowned;
+            step = forGood(status, group, fleet, byItself, nowNanos);
         } else {
             step = paused || isOld(status) ? STOP : expectedBack(group, own, nowNanos);
         }
@@ -165,6 +177,22 @@ public final class Departure {
         boolean settled = settledIndex != 0 && status.appliedIndex() >= settledIndex;
         settledIndex = settledIndex == 0 ? status.lastIndex() : settledIndex;
         return settled || isOver(nowNanos) ? STOP : waitFor("the group completes a change");
+    }
+
+    private void lookForDisowned(GroupStatus status, GroupView group, long nowNanos) {
+        List<ReplicaInfo> answering = status.replicas().stream()
+                .filter(each -> each.active() && GroupView.hasCaughtUp(each, status.commitIndex(), false))
+                .flatMap(each -> Stream.ofNullable(group.replica(each.address().replica())))
+                .filter(each -> each.stays() && each.mayVote())
+                .toList();
+        if (answering.isEmpty() || answering.stream().anyMatch(ReplicaInfo::caughtUp)) {
+            disownedNanos = null;
+        } else if (disownedNanos == null) {
+            disownedNanos = nowNanos;
+        } else {
+            // The leader counts a replica that has really died as heard for only a second.
+            isHeirDisowned |= nowNanos - disownedNanos >= STRANGER_NANOS;
+        }
     }
 
     /** Voters pass the lead back and forth while each thinks that the other one stays. */

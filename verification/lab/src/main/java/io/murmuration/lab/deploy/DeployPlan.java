@@ -50,6 +50,8 @@ record DeployPlan(
         UNKNOWN_DEAD,
         /** No gossip passes while instances stop. */
         ISOLATED,
+        /** In the end, all instances stop but one, which gossip has not reached for a while. */
+        LAST_UNHEARD,
         /** In the end, all instances are replaced while the store pauses for its arbiter. */
         REPLACED_IN_PAUSE
     }
@@ -146,6 +148,12 @@ record DeployPlan(
         features.addAll(deaf.without(Feature.DEAF).features);
         return new DeployPlan(
                 seed, 8 + (int) (seed % 12), 3, features, deaf.gossipNanos, deaf.spreadNanos, deaf.faults);
+    }
+
+    /** Returns a run without an arbiter, whose last instance the others take for dead. */
+    static DeployPlan lastUnheard(long seed) {
+        Set<Feature> features = EnumSet.of(Feature.LAST_UNHEARD);
+        return new DeployPlan(seed, 3 + (int) (seed % 6), 3, features, 40 * MILLI, 20 * MILLI, List.of());
     }
 
     /** Returns a run whose rollout does not wait for readiness, and meets a store that pauses. */

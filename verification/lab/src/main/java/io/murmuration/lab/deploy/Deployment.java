@@ -45,6 +45,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
     private final List<Node> nodes = new ArrayList<>();
     private int starting;
     private long stepNanos;
+    private @Nullable Pod unheard;
     private @Nullable Violation broken;
 
     Deployment(DeployPlan plan, Timeline timeline) {
@@ -76,6 +77,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
             settle();
             if (plan().has(DeployPlan.Feature.REPLACED_IN_PAUSE)) {
                 replaceInPause();
+            } else if (plan().has(DeployPlan.Feature.LAST_UNHEARD)) {
+                stopBesideUnheard();
             }
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
@@ -146,6 +149,20 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         }
         troubles.setArbiterAway(false);
         Invariant.HANDED_OVER.require(judge.lives(cluster), () -> "the store has ended with " + old);
+        settle();
+    }
+
+    private void stopBesideUnheard() {
+        List<Pod> old = staying();
+        Pod last = old.remove(random.nextInt(old.size()));
+        long cluster = last.known;
+        unheard = last;
+        simulation().runUntil(nowNanos() + 10 * SECOND + random.nextLong(15 * SECOND));
+        old.forEach(this::stop);
+        simulation().runUntil(nowNanos() + 30 * SECOND);
+        Invariant.GRACE.require(old.stream().noneMatch(Pod::exists), () -> old + " wait for " + last);
+        Invariant.HANDED_OVER.require(judge.lives(cluster), () -> "the store has ended beside " + last);
+        unheard = null;
         settle();
     }
 
@@ -461,8 +478,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         return plan().has(DeployPlan.Feature.PAUSED) && isAnyStopping();
     }
 
-    boolean lacksGossip() {
-        return plan().has(DeployPlan.Feature.ISOLATED) && isAnyStopping();
+    boolean lacksGossip(Node node) {
+        return node.pod == unheard || (plan().has(DeployPlan.Feature.ISOLATED) && isAnyStopping());
     }
 
     private boolean isAnyStopping() {

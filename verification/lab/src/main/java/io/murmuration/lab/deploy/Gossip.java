@@ -110,7 +110,9 @@ final class Gossip {
     }
 
     private void hear(Rumour rumour) {
-        if (world.lacksGossip() && rumour.node() != node) {
+        if (rumour.node() != node
+                && (world.lacksGossip(node)
+                        || (world.lacksGossip(rumour.node()) && rumour.member().isLive()))) {
             return;
         }
         if (world.plan().has(DeployPlan.Feature.DEAF)
@@ -137,7 +139,10 @@ final class Gossip {
     }
 
     private boolean reaches(Node other) {
-        return other.running && !other.isPaused() && world.troubles.connects(node.place, other.place);
+        return other.running
+                && !other.isPaused()
+                && (other == node || !world.lacksGossip(other))
+                && world.troubles.connects(node.place, other.place);
     }
 
     private boolean isIsolated() {
@@ -147,7 +152,7 @@ final class Gossip {
     private void round() {
         node.after(DeployPlan.SECOND, this::round);
         boolean wasIsolated = isIsolated();
-        unheardRounds = world.lacksGossip() ? unheardRounds + 1 : 0;
+        unheardRounds = world.lacksGossip(node) ? unheardRounds + 1 : 0;
         if (isIsolated() != wasIsolated) {
             view = null;
             node.membersChanged();
