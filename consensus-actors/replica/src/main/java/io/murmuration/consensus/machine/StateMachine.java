@@ -114,7 +114,7 @@ public interface StateMachine {
     }
 
     /**
-     * Returns whether a query only decides how the group changes its voters. A leader answers it
+     * Returns whether a query only decides how a group changes its voters. A leader answers it
      * without a permit too, so that replicas can be relieved and replaced meanwhile.
      */
     default boolean isAboutVoters(ByteBuffer query) {

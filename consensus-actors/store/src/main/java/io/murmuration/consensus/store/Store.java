@@ -5,7 +5,6 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.LockSpace;
-import io.murmuration.consensus.api.Op;
 import io.murmuration.consensus.autopilot.GroupCalls;
 import io.murmuration.consensus.barrier.BarrierMessages;
 import io.murmuration.consensus.barrier.BarrierStoreCommand;
@@ -339,7 +338,18 @@ public final class Store implements StateMachine, History {
 
     @Override
     public boolean isAboutVoters(ByteBuffer query) {
-        return query.equals(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(Bytes.of(GroupCalls.PAUSE)))));
+        try {
+            Input in = StoreFormat.open(query);
+            KeyRange range =
+                    StoreFormat.number(in) == StoreCodec.RANGE ? in.search().range() : KeyRange.ALL;
+            // A new replica of an application's group reads who has founded that, and who has it.
+            return range.isSingle()
+                    && (range.from().equals(Bytes.of(GroupCalls.PAUSE))
+                            || range.from().startsWith(TxnValidation.CLAIMS)
+                            || range.from().startsWith(StoreCodec.GROUP_KEYS));
+        } catch (CoordinationException unreadable) {
+            return false;
+        }
     }
 
     @Override

@@ -492,6 +492,28 @@ class TransientGroupsTest {
     }
 
     @Test
+    void theStoreAndAGroupMoveToANewInstanceWhileTheyPauseForTheArbiter() throws IOException {
+        Path mount = Files.createDirectory(folder.resolve("mount"));
+        String arbiter = "arbiter { lease = 10 s, url = \"" + mount + "\" }";
+        try (Platform platform = new Platform("transient = on\nexpect = 1\n" + arbiter)) {
+            Instance first = startAndWrite(platform);
+            Path away = Files.move(mount, folder.resolve("away"));
+            Files.createFile(mount);
+            write(platform, first, "after the last backup");
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            Instance next = platform.launch(1, "").get(0);
+            next.coordination.run(Memo.REPLICATED);
+            platform.pass(Duration.ofSeconds(1));
+            platform.stop(List.of(first));
+            Files.delete(mount);
+            Files.move(away, mount);
+
+            assertThat(read(platform, next)).isEqualTo("after the last backup");
+        }
+    }
+
+    @Test
     void theVotersOfAGroupBecomeThoseOfTheStore() {
         try (Platform platform = platform()) {
             platform.start(1);

@@ -133,10 +133,9 @@ final class ApplicationGroups {
             after(PAUSE, () -> run(replicated));
             return;
         }
-        GroupBootstrap.decide(kv().client(), name, host.replicaId())
+        join(replicated)
                 .thenComposeAsync(
-                        founding -> inStore(name).thenComposeAsync(found -> start(replicated, founding, found), actor),
-                        actor)
+                        hasJoined -> hasJoined ? CompletableFuture.completedStage(true) : start(replicated), actor)
                 .whenCompleteAsync(
                         (done, failure) -> {
                             busy.remove(name);
@@ -144,6 +143,33 @@ final class ApplicationGroups {
                                 retryLater(replicated, GroupClient.causeOf(failure));
                             }
                         },
+                        actor);
+    }
+
+    /**
+     * Starts an empty replica of a group that others run, and returns whether that was the case.
+     * This writes nothing, so a transient node can take the group over while the store pauses.
+     */
+    private CompletionStage<Boolean> join(Replicated<?, ?> replicated) {
+        String name = replicated.name();
+        long self = host.replicaId();
+        return withLog(name, () -> logs.directory().groups().contains(name))
+                .thenComposeAsync(
+                        hasLog -> hasLog
+                                ? CompletableFuture.completedStage(false)
+                                : GroupBootstrap.isBegunByOther(kv().client(), name, self),
+                        actor)
+                .thenComposeAsync(
+                        isNew -> isNew ? joinUnlessParked(replicated) : CompletableFuture.completedStage(false), actor);
+    }
+
+    private CompletionStage<Boolean> joinUnlessParked(Replicated<?, ?> replicated) {
+        return inStore(replicated.name())
+                .thenComposeAsync(
+                        found -> found.parking().isParked()
+                                ? CompletableFuture.completedStage(false)
+                                : launch(replicated, GroupBootstrap.JOINS, found.parking())
+                                        .thenApply(runs -> true),
                         actor);
     }
 
@@ -161,6 +187,15 @@ final class ApplicationGroups {
 
     private CompletionStage<ParkedGroup> inStore(String name) {
         return ParkedGroup.read(kv(), name, host.clusterId());
+    }
+
+    /** Begins with a command, so no group serves before a new cluster takes commands. */
+    private CompletionStage<Boolean> start(Replicated<?, ?> replicated) {
+        String name = replicated.name();
+        return GroupBootstrap.decide(kv().client(), name, host.replicaId())
+                .thenComposeAsync(
+                        founding -> inStore(name).thenComposeAsync(found -> start(replicated, founding, found), actor),
+                        actor);
     }
 
     private CompletionStage<Boolean> start(Replicated<?, ?> replicated, GroupBootstrap founding, ParkedGroup found) {
@@ -244,7 +279,7 @@ final class ApplicationGroups {
             }
             boolean begins = !logs.exists(name);
             // The first founder has no special part in a group of which the store has had a log.
-            GroupBootstrap first = hasParking ? new GroupBootstrap(0, true) : founding;
+            GroupBootstrap first = hasParking ? GroupBootstrap.JOINS : founding;
             return new ReplicaHost.Opened(name, replicated, logs.host(name, cluster, self, first), begins);
         } catch (DamagedLogException damaged) {
             setAside(name, String.valueOf(damaged.getMessage()));

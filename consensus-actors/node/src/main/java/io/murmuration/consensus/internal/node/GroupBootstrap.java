@@ -23,13 +23,16 @@ import java.util.concurrent.CompletionStage;
  */
 public record GroupBootstrap(long founder, boolean begun) {
 
+    /** For a replica that is to join the group, whoever has founded it. */
+    static final GroupBootstrap JOINS = new GroupBootstrap(0, true);
+
     private static final String FOUNDER = "founder/";
     private static final String BEGUN = "begun/";
 
     /** Returns the founder. If there is none, this replica becomes the founder. */
     static CompletionStage<GroupBootstrap> decide(GroupClient store, String group, long self) {
         return claim(store, FOUNDER + group, self)
-                .thenCompose(founder -> isBegun(store, group).thenApply(begun -> new GroupBootstrap(founder, begun)));
+                .thenCompose(founder -> begunBy(store, group).thenApply(by -> new GroupBootstrap(founder, by != 0)));
     }
 
     /** Returns how the keys begin that name the founders. The name of the group follows. */
@@ -67,8 +70,16 @@ public record GroupBootstrap(long founder, boolean begun) {
         });
     }
 
-    private static CompletionStage<Boolean> isBegun(GroupClient store, String group) {
-        Bytes key = StoreCodec.claimKey(Bytes.of(BEGUN + group));
-        return new Kv(store).find(Op.Range.of(key), ReadMode.LINEARIZABLE).thenApply(found -> found.count() > 0);
+    static CompletionStage<Boolean> isBegunByOther(GroupClient store, String group, long self) {
+        return begunBy(store, group).thenApply(founder -> founder != 0 && founder != self);
+    }
+
+    /** Returns the founder if its log was created; else 0. */
+    private static CompletionStage<Long> begunBy(GroupClient store, String group) {
+        return new Kv(store)
+                .get(StoreCodec.claimKey(Bytes.of(BEGUN + group)).utf8())
+                .thenApply(found -> found.map(
+                                key -> Long.parseUnsignedLong(key.value().utf8(), 16))
+                        .orElse(0L));
     }
 }
