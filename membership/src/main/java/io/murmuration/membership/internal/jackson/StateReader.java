@@ -1,6 +1,7 @@
 package io.murmuration.membership.internal.jackson;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -297,8 +298,8 @@ final class StateReader {
             if (!field.isNull()
                     && onlyRead.getOrDefault(of.handledType(), Set.of()).contains(name)) {
                 throw new IllegalArgumentException("this release would read the field '" + name
-                        + "', but not store it again: keep it as a plain field of the declared class, or wait for the"
-                        + " release that does");
+                        + "', but not store it again: keep it as a plain field of the declared class or as a getter"
+                        + " with @JsonProperty, or wait for the release that does");
             }
             if (of instanceof BuilderBasedDeserializer
                     || (bean instanceof Class<?> type && type == UNKNOWN.get().building)) {
@@ -426,7 +427,7 @@ final class StateReader {
                 names.add(each.getName());
             }
         });
-        names.removeAll(JsonPayloads.writtenOf(type));
+        names.removeAll(JsonPayloads.writtenOf(storedFor(type)));
         names.removeAll(UnknownFields.removedFrom(type));
         JsonTypeInfo id =
                 config.introspectClassAnnotations(type).getClassAnnotations().get(JsonTypeInfo.class);
@@ -434,6 +435,19 @@ final class StateReader {
             names.remove(id.property().isEmpty() ? id.use().getDefaultPropertyName() : id.property());
         }
         return names;
+    }
+
+    /** Immutables reads into a nested class, from which a factory creates the stored one. */
+    private static Class<?> storedFor(Class<?> type) {
+        Class<?> outer = type.getDeclaringClass();
+        if (outer == null) {
+            return type;
+        }
+        boolean isInput = Stream.of(outer.getDeclaredMethods())
+                .anyMatch(each -> each.isAnnotationPresent(JsonCreator.class)
+                        && each.getAnnotation(JsonCreator.class).mode() == JsonCreator.Mode.DELEGATING
+                        && List.of(each.getParameterTypes()).equals(List.of(type)));
+        return isInput && JsonPayloads.writtenOf(outer).containsAll(JsonPayloads.writtenOf(type)) ? outer : type;
     }
 
     private static boolean hasIgnoredType(Class<?> type, String name) {
