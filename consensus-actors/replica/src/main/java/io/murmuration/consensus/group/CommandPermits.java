@@ -66,7 +66,7 @@ final class CommandPermits {
             Request request = CommandHandler.innerOf(queue.request(i));
             if (isOpen && tooFew != null && request instanceof Command command && !keepsGroup(command)) {
                 context.refuse(queue.origin(i), queue.request(i).id(), tooFew);
-            } else if (isOpen && passes(request)) {
+            } else if (isOpen ? passes(request) : needsNoPermit(request)) {
                 queue.copy(i, passing++, 0);
             } else if (mayWait) {
                 behind.add(queue.origin(i), queue.request(i), 0);
@@ -82,6 +82,11 @@ final class CommandPermits {
         }
         behind.clear();
         waitingSessions.clear();
+    }
+
+    /** A node that stops in a pause must still give its logs, and can open no session then. */
+    private boolean needsNoPermit(Request request) {
+        return request instanceof Command command && command.session() == 0 && keepsGroup(command);
     }
 
     private boolean keepsGroup(Command command) {

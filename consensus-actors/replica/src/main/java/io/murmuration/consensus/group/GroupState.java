@@ -378,9 +378,10 @@ final class GroupState {
         };
     }
 
-    /** Returns whether the last entry that had a payload changed the address of a replica. */
+    /** Returns whether the last entry that had a payload moved a replica, or another group. */
     boolean wasMove() {
-        return envelope.kind() == Envelope.REPLICA_ADDRESS;
+        return envelope.kind() == Envelope.REPLICA_ADDRESS
+                || (envelope.kind() == Envelope.COMMAND && machine.keepsGroup(envelope.body()));
     }
 
     /** Returns the user of the last entry; null if it was none of a user. */

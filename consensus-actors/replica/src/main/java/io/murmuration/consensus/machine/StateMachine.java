@@ -123,7 +123,8 @@ public interface StateMachine {
 
     /**
      * Returns whether a command only keeps the state of another group, whose node leaves. A new
-     * cluster takes it before it has had its first voters, as the backup has that state too.
+     * cluster takes it before it has had its first voters, as the backup has that state too. A
+     * leader without a permit takes it if it has no session.
      */
     default boolean keepsGroup(ByteBuffer command) {
         return false;

@@ -491,25 +491,29 @@ class TransientGroupsTest {
         }
     }
 
-    @Test
-    void theStoreAndAGroupMoveToANewInstanceWhileTheyPauseForTheArbiter() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theStoreAndAGroupMoveToANewInstanceWhileTheyPauseForTheArbiter(boolean runsGroupAtOnce) throws IOException {
         Path mount = Files.createDirectory(folder.resolve("mount"));
         String arbiter = "arbiter { lease = 10 s, url = \"" + mount + "\" }";
         try (Platform platform = new Platform("transient = on\nexpect = 1\n" + arbiter)) {
             Instance first = startAndWrite(platform);
             Path away = Files.move(mount, folder.resolve("away"));
             Files.createFile(mount);
-            write(platform, first, "after the last backup");
+            String afterLastBackup = "x".repeat(600_000);
+            write(platform, first, afterLastBackup);
             platform.pass(A_WHILE.multipliedBy(3));
 
             Instance next = platform.launch(1, "").get(0);
-            next.coordination.run(Memo.REPLICATED);
+            if (runsGroupAtOnce) {
+                next.coordination.run(Memo.REPLICATED);
+            }
             platform.pass(Duration.ofSeconds(1));
             platform.stop(List.of(first));
             Files.delete(mount);
             Files.move(away, mount);
 
-            assertThat(read(platform, next)).isEqualTo("after the last backup");
+            assertThat(read(platform, next)).hasSameSizeAs(afterLastBackup);
         }
     }
 

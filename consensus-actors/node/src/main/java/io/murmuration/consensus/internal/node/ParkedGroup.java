@@ -16,6 +16,7 @@ import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.store.Store;
 import io.murmuration.consensus.store.StoreCodec;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -89,7 +90,7 @@ record ParkedGroup(String name, long revision, Parking parking) {
 
     /** Each attempt with a log that does not fit would fill the store for all its users. */
     private static CompletionStage<Long> room(Kv kv, long bytes) {
-        return kv.status().thenApply(store -> {
+        return kv.status(new ReadMode.Stale(Duration.ofSeconds(1))).thenApply(store -> {
             long room = store.quotaBytes() - store.liveBytes();
             if (room < bytes) {
                 throw CoordinationException.refused(
@@ -144,10 +145,14 @@ record ParkedGroup(String name, long revision, Parking parking) {
         });
     }
 
+    /** Uses no session, which a store that pauses would not open. The guard stops a late copy. */
     private CompletionStage<Long> change(Kv kv, Stream<Op> operations) {
         Txn txn = Txn.onlyIf(Compare.unchangedSince(key(name), revision), operations.toArray(Op[]::new));
         return kv.client()
-                .command(() -> StoreCodec.encodePark(txn), StoreCodec::decodeTxnResult)
+                .send(
+                        () -> StoreCodec.encodePark(txn),
+                        (core, command, deadline, now) -> core.command(0, command, deadline, now),
+                        done -> StoreCodec.decodeTxnResult(done.body()))
                 .thenApply(result -> {
                     if (!result.succeeded()) {
                         throw changed();
