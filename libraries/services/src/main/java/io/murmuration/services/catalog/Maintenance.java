@@ -1,6 +1,7 @@
 package io.murmuration.services.catalog;
 
 import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import java.util.ArrayList;
@@ -43,9 +44,9 @@ public final class Maintenance {
         return text.endsWith(END) ? Bytes.of(text.substring(0, text.length() - END.length())) : key;
     }
 
-    /** Returns whether a decoded mark stays when its instance leaves Consul's port. */
-    public static boolean isLasting(ServiceInstance mark) {
-        return mark.uid() == LASTING;
+    /** Returns whether a mark stays when its instance leaves Consul's port. */
+    public static boolean isLasting(KeyValue mark) {
+        return InstanceCodec.decode(mark.key(), mark.value()).uid() == LASTING;
     }
 
     /** Returns the value of an operator's mark, which lasts until it is ended. */

@@ -6,8 +6,8 @@ import io.murmuration.consensus.api.Compare;
 import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.consensus.api.Op;
+import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.Txn;
-import io.murmuration.consensus.api.TxnResult;
 import io.murmuration.consensus.command.Limits;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consul.internal.call.PortThread;
@@ -28,7 +28,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -72,17 +74,10 @@ public final class Maintenances {
         return sender.mayWrite(List.of(Sender.service(service)))
                 .thenCompose(allowed -> {
                     String marked = enable ? own : reasonOfNode();
-                    Bytes mark = Maintenance.key(service, instance.id());
-                    if (marked.isEmpty()) {
-                        return thread.take(services.endMaintenance(service, instance.id()));
-                    } else if (enable && view.isLasting(mark)) {
-                        return thread.take(services.beginMaintenance(service, instance.id(), marked));
-                    }
-                    // A mark that comes after its instance has gone would stay.
-                    Txn begin = Txn.onlyIf(
-                            Compare.present(InstanceCodec.key(service, instance.id())),
-                            Op.put(mark, Maintenance.encode(instance, marked)));
-                    return thread.take(kv.commitRecipe(begin)).thenApply(TxnResult::succeeded);
+                    return thread.take(
+                            marked.isEmpty()
+                                    ? services.endMaintenance(service, instance.id())
+                                    : mark(instance, marked, enable));
                 })
                 .thenCompose(done -> {
                     sender.did(
@@ -90,6 +85,34 @@ public final class Maintenances {
                             "instance " + instance.id() + " of " + service);
                     return view.caughtUp(service, instance.id());
                 });
+    }
+
+    /**
+     * Marks an instance, and returns whether it is registered. It reads the store, since the view
+     * may not have an operator's mark yet.
+     */
+    private CompletionStage<Boolean> mark(ServiceInstance instance, String reason, boolean keepsLasting) {
+        Bytes key = InstanceCodec.key(instance.service(), instance.id());
+        Bytes mark = Maintenance.key(instance.service(), instance.id());
+        KeyRange both = new KeyRange(key, KeyRange.single(mark).to());
+        return kv.find(Op.Range.of(both), ReadMode.LINEARIZABLE).thenCompose(read -> {
+            if (read.entries().stream().noneMatch(each -> each.key().equals(key))) {
+                return CompletableFuture.completedStage(false);
+            }
+            Optional<KeyValue> before = read.entries().stream()
+                    .filter(each -> each.key().equals(mark))
+                    .findAny();
+            Bytes value = keepsLasting && before.filter(Maintenance::isLasting).isPresent()
+                    ? Maintenance.encodeLasting(instance, reason)
+                    : Maintenance.encode(instance, reason);
+            Compare same = Compare.unchangedSince(
+                    mark, before.map(KeyValue::modRevision).orElse(0L));
+            return kv.commitRecipe(
+                            new Txn(List.of(Compare.present(key), same), List.of(Op.put(mark, value)), List.of()))
+                    .thenCompose(done -> done.succeeded()
+                            ? CompletableFuture.completedStage(true)
+                            : mark(instance, reason, keepsLasting));
+        });
     }
 
     public CompletionStage<Void> ofNode(boolean enable, String reason, Sender sender) {
@@ -153,12 +176,14 @@ public final class Maintenances {
     /** Removes the mark of an instance that has gone without a successor. Waits for the view. */
     CompletionStage<Void> endWith(String service, String id) {
         Bytes mark = Maintenance.key(service, id);
-        Txn end =
-                Txn.onlyIf(Compare.absent(InstanceCodec.key(service, id)), new Op.Delete(KeyRange.single(mark), false));
-        return view.caughtUp(service, id)
-                .thenCompose(seen -> view.endsWithInstance(mark)
-                        ? thread.take(kv.commitRecipe(end)).thenCompose(ended -> view.caughtUp(service, id))
-                        : PortThread.done());
+        return view.caughtUp(service, id).thenCompose(seen -> {
+            if (!view.endsWithInstance(mark)) {
+                return PortThread.done();
+            }
+            Map<Bytes, Op> end = Map.of(mark, new Op.Delete(KeyRange.single(mark), false));
+            return write(kv, thread, view, Compare.absent(InstanceCodec.key(service, id)), end)
+                    .thenCompose(ended -> view.caughtUp(service, id));
+        });
     }
 
     /** The view has changed, so an instance may lack its mark. */

@@ -321,15 +321,10 @@ public final class CatalogView implements AutoCloseable {
         return entry == null ? "" : InstanceCodec.decode(mark, entry.value()).reason();
     }
 
-    /** Returns whether there is such a mark, and an operator has set it. */
-    public boolean isLasting(Bytes mark) {
-        KeyValue entry = catalogue.get(root.concat(mark));
-        return entry != null && Maintenance.isLasting(InstanceCodec.decode(mark, entry.value()));
-    }
-
-    /** Returns whether there is such a mark, and a port has set it. */
+    /** Returns whether this site has such a mark, and a port has set it. */
     public boolean endsWithInstance(Bytes mark) {
-        return marks.contains(mark) && !isLasting(mark);
+        KeyValue entry = catalogue.get(mark);
+        return entry != null && !Maintenance.isLasting(entry);
     }
 
     /** Returns the keys of the marks of maintenance. */

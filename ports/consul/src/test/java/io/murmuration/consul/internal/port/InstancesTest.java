@@ -356,7 +356,6 @@ class InstancesTest {
         one.register(WEB);
         String id = cluster.await(services.list("web")).get(0).id();
         cluster.await(services.beginMaintenance("web", id, "new disk"));
-        pass(1);
 
         one.put("agent/service/maintenance/web?enable=true", "");
         one.put("agent/service/deregister/web", "");
