@@ -342,11 +342,12 @@ public final class Store implements StateMachine, History {
             Input in = StoreFormat.open(query);
             KeyRange range =
                     StoreFormat.number(in) == StoreCodec.RANGE ? in.search().range() : KeyRange.ALL;
-            // A new replica of an application's group reads who has founded that, and who has it.
-            return range.isSingle()
-                    && (range.from().equals(Bytes.of(GroupCalls.PAUSE))
-                            || range.from().startsWith(TxnValidation.CLAIMS)
-                            || range.from().startsWith(StoreCodec.GROUP_KEYS));
+            Bytes from = range.from();
+            Bytes to = range.to();
+            // Nodes that move an application's group read who has founded it, and its given logs.
+            return (range.isSingle()
+                            && (from.equals(Bytes.of(GroupCalls.PAUSE)) || from.startsWith(TxnValidation.CLAIMS)))
+                    || (to != null && from.startsWith(StoreCodec.GROUP_KEYS) && to.startsWith(StoreCodec.GROUP_KEYS));
         } catch (CoordinationException unreadable) {
             return false;
         }

@@ -62,6 +62,19 @@ class ParkCommandTest {
     }
 
     @Test
+    void aLeaderWithoutAPermitShowsThePartsOfAGroupAndNoKeysOfUsers() {
+        Bytes parts = Bytes.of("/_groups/memo#");
+
+        assertThat(List.of(
+                        KeyRange.prefix(parts),
+                        new KeyRange(parts, null),
+                        new KeyRange(parts, Bytes.of("z")),
+                        KeyRange.single(Bytes.of("k"))))
+                .map(range -> store.isAboutVoters(ByteBuffer.wrap(StoreCodec.encode(Op.Range.of(range)))))
+                .containsExactly(true, false, false, false);
+    }
+
+    @Test
     void aClusterThatTakesNoOtherCommandsYetParksAGroup() {
         assertThat(store.levelOf(ByteBuffer.wrap(command(KEY)))).isEqualTo(FeatureLevel.PARKED_GROUPS);
         assertThat(store.keepsGroup(ByteBuffer.wrap(command(KEY, PART)))).isTrue();
