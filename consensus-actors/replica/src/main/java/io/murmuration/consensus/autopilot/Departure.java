@@ -74,8 +74,8 @@ public final class Departure {
     /** Since when gossip takes all heirs for dead, although one answers the leader; else null. */
     private @Nullable Long disownedNanos;
 
-    /** Whether that has lasted, so that the autopilot will promote none. */
-    private boolean isHeirDisowned;
+    /** That heir once this has lasted, since the autopilot will not promote it; else 0. */
+    private long disowned;
 
     /** @param patienceNanos for how long it waits for other nodes */
     public Departure(long replica, boolean isTransient, long nowNanos, long patienceNanos) {
@@ -110,7 +110,7 @@ public final class Departure {
      */
     public boolean extendForHeir(List<ReplicaStatus> replicas, GroupView group, long nowNanos) {
         ReplicaInfo own = group.replica(replica);
-        if (isHeirDisowned
+        if (hasDisownedHeir(group)
                 || own == null
                 || !own.voter()
                 || group.replicaInfos().stream().anyMatch(any -> any.voter() && any.stays())) {
@@ -157,7 +157,7 @@ public final class Departure {
             step = STOP;
         } else if (isTransient) {
             lookForDisowned(status, group, nowNanos);
-            boolean byItself = paused || isOld(status) || isRestless() || isHeirDisowned;
+            boolean byItself = paused || isOld(status) || isRestless() || hasDisownedHeir(group);
             step = forGood(status, group, fleet, byItself, nowNanos);
         } else {
             step = paused || isOld(status) ? STOP : expectedBack(group, own, nowNanos);
@@ -189,10 +189,15 @@ public final class Departure {
             disownedNanos = null;
         } else if (disownedNanos == null) {
             disownedNanos = nowNanos;
-        } else {
+        } else if (nowNanos - disownedNanos >= STRANGER_NANOS) {
             // The leader counts a replica that has really died as heard for only a second.
-            isHeirDisowned |= nowNanos - disownedNanos >= STRANGER_NANOS;
+            disowned = answering.get(0).replica();
         }
+    }
+
+    private boolean hasDisownedHeir(GroupView group) {
+        ReplicaInfo heir = group.replica(disowned);
+        return heir != null && heir.stays();
     }
 
     /** Voters pass the lead back and forth while each thinks that the other one stays. */

@@ -103,6 +103,28 @@ class DepartureTest {
     }
 
     @Test
+    void aNewcomerGetsItsTimeAfterAnHeirThatGossipTookForDeadHasGone() {
+        ReplicaInfo own = new ReplicaInfo(1, "n1", "", true, true, true, 0, LEAVES);
+        List<ReplicaStatus> replicas = List.of(
+                new ReplicaStatus(
+                        new ReplicaAddress(1, "n1", "h:1", FeatureLevel.HANDOVER), "leader", 9, true, "replicate"),
+                new ReplicaStatus(new ReplicaAddress(3, "n3", "h:3"), "learner", 9, true, "replicate"));
+        GroupStatus status = new GroupStatus("store", 1, 1, "leader", 1, 1, 9, 9, 1, 9, 0, true, replicas, 0);
+        GroupView before =
+                new GroupView(1, List.of(own, new ReplicaInfo(3, "n3", "", false, true, false, 0, STAYS)), 0, 3);
+        GroupView after =
+                new GroupView(1, List.of(own, new ReplicaInfo(4, "n4", "", false, true, false, 0, STAYS)), 0, 3);
+        ReplicaStatus newcomer = new ReplicaStatus(new ReplicaAddress(4, "n4", "h:4"), "learner", 0, true, "snapshot");
+        Departure departure = new Departure(1, true, 0, 24 * SECOND);
+        Fleet fleet = new Fleet("n1", List.of());
+
+        assertThat(departure.next(status, before, fleet, false, 0).deed()).isEqualTo(Deed.WAIT);
+        assertThat(departure.next(status, before, fleet, false, 3 * SECOND)).isEqualTo(new Step(Deed.PROMOTE, 3));
+        assertThat(departure.extendForHeir(List.of(newcomer), after, 5 * SECOND))
+                .isTrue();
+    }
+
+    @Test
     void votersThatAllLeavePassTheLeadOnlyOneWay() {
         assertThat(stepOf(2, LEAVES, 1)).isEqualTo(new Step(Deed.TRANSFER, 1));
         assertThat(stepOf(1, LEAVES, 1).deed()).isEqualTo(Deed.WAIT);
