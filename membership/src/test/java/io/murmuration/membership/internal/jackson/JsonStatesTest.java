@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -60,7 +59,7 @@ class JsonStatesTest {
             + "'lines':[{'item':'pen','count':1,'price':1.10},{'item':'ink','count':2}],"
             + "'gifts':{'a':{'item':'mug','count':1,'wrapped':true}},'coupon':{'off':12345678901234567890.10}}";
 
-    private static <T> String save(Class<T> type, String stored, UnaryOperator<T> change) {
+    static <T> String save(Class<T> type, String stored, UnaryOperator<T> change) {
         JsonStates<T> states = new JsonStates<>(type);
         byte[] json = stored.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
         JsonStates.Read<T> read = states.read(json);
@@ -174,44 +173,6 @@ class JsonStatesTest {
         Generated(Price json) {
             cents = json.cents();
         }
-    }
-
-    /** The shape that Immutables generates, and a setter whose value is not stored. */
-    static final class Immutable {
-        final int cents;
-
-        private Immutable(int cents) {
-            this.cents = cents;
-        }
-
-        @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.NONE)
-        static final class Json {
-            int value;
-
-            @JsonProperty("cents")
-            void setCents(int cents) {
-                value = cents;
-            }
-
-            @JsonProperty("euros")
-            void setEuros(int euros) {
-                value = 100 * euros;
-            }
-        }
-
-        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-        static Immutable fromJson(Json json) {
-            return new Immutable(json.value);
-        }
-    }
-
-    @Test
-    void theInputOfAFactoryMayTakeWhatTheCreatedClassStores() {
-        String stored = "{'cents':1,'in':'EUR'}";
-
-        assertThat(save(Immutable.class, stored, was -> was)).isEqualTo(stored);
-        assertThatThrownBy(() -> save(Immutable.class, "{'euros':1}", was -> was))
-                .hasMessageContaining("'euros'");
     }
 
     record AllGenerated(List<Generated> all) {}
