@@ -117,7 +117,7 @@ class ConsoleTest extends InBrowser {
         follow(HOSTILE);
         await("Revision 1, version 1");
 
-        assertThat(browser.findElement(By.tagName("pre")).getText()).isEqualTo(HOSTILE);
+        assertThat(textOf("pre")).isEqualTo(HOSTILE);
         assertThat(browser.findElements(By.tagName("img"))).isEmpty();
         assertThat(browser.getTitle()).isEqualTo("Keys \u2013 Murmuration");
     }
@@ -155,8 +155,7 @@ class ConsoleTest extends InBrowser {
 
         await("The worker <i>billing runs on alpha");
         await("4 slots of <i>cart started on alpha");
-        assertThat(browser.findElement(By.cssSelector(".tile.leader")).getText())
-                .contains("alpha", "leader");
+        assertThat(textOf(".tile.leader")).contains("alpha", "leader");
         assertThat(browser.findElements(By.cssSelector("figure canvas"))).hasSize(3);
         assertThat(browser.findElements(By.cssSelector("td i"))).isEmpty();
     }
@@ -353,7 +352,7 @@ class ConsoleTest extends InBrowser {
         open(store + "/console#keys?key=exact&form=json");
         await("\"id\"");
 
-        assertThat(browser.findElement(By.tagName("pre")).getText()).isEqualTo("""
+        assertThat(textOf("pre")).isEqualTo("""
                 {
                   "id": 1234567890123456789,
                   "2": [

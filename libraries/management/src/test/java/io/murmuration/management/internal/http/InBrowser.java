@@ -56,6 +56,11 @@ abstract class InBrowser {
                 .until(() -> browser.findElement(By.tagName("body")).getText().contains(text));
     }
 
+    /** Finds and reads an element in one step, since each refresh of the page may replace it. */
+    static String textOf(String selector) {
+        return (String) browser.executeScript("return document.querySelector(arguments[0]).innerText", selector);
+    }
+
     static void follow(String link) {
         Awaitility.await(link).atMost(PATIENCE).ignoreExceptions().until(() -> {
             browser.findElement(By.linkText(link)).click();
