@@ -74,7 +74,7 @@ public final class Departure {
     /** Since when gossip takes all heirs for dead, although one answers the leader; else null. */
     private @Nullable Long disownedNanos;
 
-    /** That heir once this has lasted, since the autopilot will not promote it; else 0. */
+    /** The heir that keeps answering the leader while gossip takes it for dead; 0 = none. */
     private long disowned;
 
     /** @param patienceNanos for how long it waits for other nodes */

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record GroupBootstrap(long founder, boolean begun) {
 
-    /** For a replica that is to join the group, whoever has founded it. */
+    /** A replica with this bootstrap joins the group, and never founds it. */
     static final GroupBootstrap JOINS = new GroupBootstrap(0, true);
 
     private static final String FOUNDER = "founder/";
