@@ -1,5 +1,6 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.autopilot.Goal;
 import io.murmuration.consensus.autopilot.PromotionWait;
 import io.murmuration.consensus.autopilot.PromotionWait.Advice;
@@ -7,8 +8,10 @@ import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.AutopilotReport;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.membership.member.MembershipView;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -54,9 +57,38 @@ final class ConsensusReadiness {
         this.node = node;
     }
 
-    /** Returns why this node is not ready; empty if it is. */
-    Optional<String> notReady() throws InterruptedException {
-        return ofStore().or(node::startingPort);
+    /**
+     * Returns why this node is not ready; empty if it is.
+     *
+     * @param needsAgreement whether the store must work, too
+     */
+    Optional<String> notReady(boolean needsAgreement) throws InterruptedException {
+        Optional<String> own = node.notReady();
+        if (own.isPresent()) {
+            return own;
+        }
+        if (node.view().isolated() && !servesAlone()) {
+            return Optional.of("the node is isolated: it receives nothing from other nodes");
+        }
+        return needsAgreement ? ofStore().or(node::startingPort) : Optional.empty();
+    }
+
+    /** Whether the others have ended or are cut off, none of them serves without the only voter. */
+    private boolean servesAlone() throws InterruptedException {
+        Optional<ClusterStore> store = node.store();
+        boolean isOnlyVoter = answer(node.consensusStats()).stream()
+                .flatMap(stats -> stats.replicas().stream())
+                .map(CoordinationStats.Replica::status)
+                .anyMatch(own -> own.group().equals(GroupSettings.STORE) && isOnlyVoter(own));
+        return isOnlyVoter && store.isPresent() && !isRefused(store.get());
+    }
+
+    private static boolean isOnlyVoter(GroupStatus own) {
+        return own.replicas().stream()
+                .filter(each -> !each.role().equals("learner"))
+                .map(each -> each.address().replica())
+                .toList()
+                .equals(List.of(own.replica()));
     }
 
     private Optional<String> ofStore() throws InterruptedException {

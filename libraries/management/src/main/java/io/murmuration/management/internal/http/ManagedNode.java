@@ -110,7 +110,7 @@ public interface ManagedNode {
         return Optional.empty();
     }
 
-    /** Returns why this node is not ready for requests; empty if it is. */
+    /** Returns why this node is not ready, whichever members it hears; empty if nothing hinders. */
     Optional<String> notReady();
 
     /** Returns the replicated store, if this node takes part in consensus. */

@@ -27,8 +27,7 @@ public final class NodeReport {
 
     /** Returns why {@code GET /health/ready?agreement} fails; empty if it does not. */
     public Optional<String> notReady() throws InterruptedException {
-        Optional<String> reason = node.notReady();
-        return reason.isPresent() ? reason : consensus.notReady();
+        return consensus.notReady(true);
     }
 
     /** Returns the answer of {@code GET /members}. */

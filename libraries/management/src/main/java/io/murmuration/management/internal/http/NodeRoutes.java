@@ -121,10 +121,9 @@ final class NodeRoutes {
     }
 
     Answer ready(Request request) throws InterruptedException {
-        Optional<String> problem = node.notReady();
+        Optional<String> problem;
         try {
-            boolean agreeing = request.flag("agreement");
-            problem = problem.isEmpty() && agreeing ? consensus.notReady() : problem;
+            problem = consensus.notReady(request.flag("agreement"));
         } catch (IllegalArgumentException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         }

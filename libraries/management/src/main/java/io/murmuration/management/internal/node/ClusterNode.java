@@ -208,12 +208,7 @@ final class ClusterNode implements ManagedNode {
             return Optional.of(unreachable);
         }
         String behind = metrics.serving().whyOutdated();
-        if (!behind.isEmpty()) {
-            return Optional.of("the node sends clients to other nodes: " + behind);
-        }
-        return view().isolated()
-                ? Optional.of("the node is isolated: it receives nothing from other nodes")
-                : Optional.empty();
+        return behind.isEmpty() ? Optional.empty() : Optional.of("the node sends clients to other nodes: " + behind);
     }
 
     @Override

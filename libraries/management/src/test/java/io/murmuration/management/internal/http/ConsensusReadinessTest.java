@@ -2,6 +2,7 @@ package io.murmuration.management.internal.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -9,6 +10,7 @@ import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.NodeId;
 import io.murmuration.membership.member.Tags;
 import java.io.IOException;
@@ -67,6 +69,29 @@ class ConsensusReadinessTest {
         store.groups.put("", StubStore.view(1, "leader", 99, 99));
         store.groups.put("h:2", StubStore.view(2, "follower", 99, 42));
         assertThat(ready("?agreement", 200)).isEqualTo("{\"ready\":true}");
+    }
+
+    /** Isolates a node that leads the store, in which one other replica has that role. */
+    private void isolateBeside(String role) {
+        List<ReplicaStatus> replicas = List.of(
+                new ReplicaStatus(new ReplicaAddress(1, "alpha", "h:1"), "leader", 42, true, ""),
+                new ReplicaStatus(new ReplicaAddress(2, "beta", "h:2"), role, 42, false, ""));
+        var own = new CoordinationStats.Replica(
+                StubStore.view(1, "leader", 42, 42).with(replicas, 2), 0, null, null);
+        node.stats = Optional.of(new CoordinationStats(List.of(own), List.of(), List.of(), null, 0, 0, null));
+        node.publish(new MembershipEvent.ViewIsolated(node.view.version() + 1));
+    }
+
+    @Test
+    void anIsolatedNodeIsReadyOnlyWhileItServesAsTheOnlyVoter() throws IOException {
+        isolateBeside("voter");
+        assertThat(ready("", 503)).contains("the node is isolated");
+
+        isolateBeside("learner");
+        ready("", 200);
+
+        store.failure = Optional.of(new IllegalStateException("the store pauses"));
+        assertThat(ready("", 503)).contains("the node is isolated");
     }
 
     /** Gives the group these voters beside the leader, and this node that role. */

@@ -1,5 +1,6 @@
 package io.murmuration.management.internal.http;
 
+import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
@@ -34,6 +35,7 @@ final class StubNode implements ManagedNode {
     volatile MembershipView view = view(1, member("alpha", MemberState.ALIVE), member("beta", MemberState.SUSPECT));
     volatile String notReady = "";
     volatile boolean hasReplica;
+    volatile Optional<CoordinationStats> stats = Optional.empty();
     volatile Optional<String> startingPort = Optional.empty();
     volatile Optional<ClusterStore> store = Optional.empty();
 
@@ -99,6 +101,11 @@ final class StubNode implements ManagedNode {
     @Override
     public CompletionStage<List<Metric>> metrics() {
         return CompletableFuture.completedFuture(List.of(Metric.counter("murmuration_probes_total", "Probes", 12)));
+    }
+
+    @Override
+    public CompletionStage<CoordinationStats> consensusStats() {
+        return stats.map(CompletableFuture::completedStage).orElseGet(ManagedNode.super::consensusStats);
     }
 
     @Override
