@@ -8,6 +8,7 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
+import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.membership.member.MemberState;
 import java.time.Duration;
@@ -42,7 +43,10 @@ public final class Departure {
     /** A voter waits this long for gossip about a learner that it does not know. */
     private static final long STRANGER_NANOS = 3_000_000_000L;
 
-    /** After that wait, so many more changes of the leader show that gossip fails. */
+    /** Gossip gets at most such a part of the patience to tell which voters leave. */
+    private static final int PART_FOR_GOSSIP = 8;
+
+    /** After that time, so many more changes of the leader show that gossip fails. */
     private static final int RESTLESS_CHANGES = 6;
 
     private static final Step STOP = new Step(Deed.NOTHING, 0);
@@ -65,6 +69,7 @@ public final class Departure {
     /** The leader's last entry when it first seemed that the replica may stop; 0 = it may not. */
     private long settledIndex;
 
+    private List<Long> lastVoters = List.of();
     private String why = "";
     private boolean removed;
     private long term;
@@ -150,13 +155,15 @@ public final class Departure {
         why = "";
         ReplicaInfo own = group.replica(replica);
         removed = own == null;
-        leaderChanges += status.term() != term && nowNanos - beganNanos >= STRANGER_NANOS ? 1 : 0;
+        long gossipNanos = Math.min(STRANGER_NANOS, patienceNanos / PART_FOR_GOSSIP);
+        leaderChanges += status.term() != term && nowNanos - beganNanos >= gossipNanos ? 1 : 0;
         term = status.term();
         Step step;
         if (own == null) {
             step = STOP;
         } else if (isTransient) {
             lookForDisowned(status, group, nowNanos);
+            extendWhileVotersChange(status, group, nowNanos);
             boolean byItself = paused || isOld(status) || isRestless() || hasDisownedHeir(group);
             step = forGood(status, group, fleet, byItself, nowNanos);
         } else {
@@ -177,6 +184,23 @@ public final class Departure {
         boolean settled = settledIndex != 0 && status.appliedIndex() >= settledIndex;
         settledIndex = settledIndex == 0 ? status.lastIndex() : settledIndex;
         return settled || isOver(nowNanos) ? STOP : waitFor("the group completes a change");
+    }
+
+    /**
+     * Voters leave one at a time, and those that give up before their turn take the majority with
+     * them. A group of an application does not wait, as the store must still take its log.
+     */
+    private void extendWhileVotersChange(GroupStatus status, GroupView group, long nowNanos) {
+        List<Long> voters = group.replicaInfos().stream()
+                .filter(ReplicaInfo::voter)
+                .map(ReplicaInfo::replica)
+                .sorted()
+                .toList();
+        boolean advances = lastVoters.contains(replica) && !voters.equals(lastVoters);
+        if (advances && nowNanos - untilNanos > 0 && status.group().equals(GroupSettings.STORE)) {
+            untilNanos = nowNanos;
+        }
+        lastVoters = voters;
     }
 
     private void lookForDisowned(GroupStatus status, GroupView group, long nowNanos) {

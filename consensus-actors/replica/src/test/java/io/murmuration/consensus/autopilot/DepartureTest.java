@@ -11,6 +11,7 @@ import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.machine.FeatureLevel;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -122,6 +123,31 @@ class DepartureTest {
         assertThat(departure.next(status, before, fleet, false, 3 * SECOND)).isEqualTo(new Step(Deed.PROMOTE, 3));
         assertThat(departure.extendForHeir(List.of(newcomer), after, 5 * SECOND))
                 .isTrue();
+    }
+
+    /** Returns what replica 2 does in that second, as one of so many voters that leave. */
+    private static Deed deedAmong(int voters, Departure departure, int second) {
+        List<ReplicaStatus> replicas = LongStream.rangeClosed(1, voters)
+                .mapToObj(id -> new ReplicaStatus(
+                        new ReplicaAddress(id, "n" + id, "h:" + id), id == 1 ? "leader" : "voter", 9, true, ""))
+                .toList();
+        List<ReplicaInfo> infos = LongStream.rangeClosed(1, voters)
+                .mapToObj(id -> new ReplicaInfo(id, "n" + id, "", true, true, true, 0, LEAVES))
+                .toList();
+        GroupStatus status = new GroupStatus("store", 1, 1, "leader", 1, 1, 9, 9, 1, 9, 0, true, replicas, 0);
+        return departure
+                .next(status, new GroupView(1, infos, 0, 3), new Fleet("n2", List.of()), false, second * SECOND)
+                .deed();
+    }
+
+    @Test
+    void aLateVoterDoesNotGiveUpWhileOthersAreRemoved() {
+        Departure departure = new Departure(2, true, 0, 4 * SECOND);
+
+        assertThat(deedAmong(5, departure, 4)).isEqualTo(Deed.REMOVE);
+        assertThat(deedAmong(4, departure, 6)).isEqualTo(Deed.REMOVE);
+        assertThat(deedAmong(3, departure, 8)).isEqualTo(Deed.REMOVE);
+        assertThat(deedAmong(3, departure, 10)).isEqualTo(Deed.NOTHING);
     }
 
     @Test

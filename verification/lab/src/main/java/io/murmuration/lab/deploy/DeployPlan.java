@@ -53,7 +53,9 @@ record DeployPlan(
         /** In the end, all instances stop but one, which gossip has not reached for a while. */
         LAST_UNHEARD,
         /** In the end, all instances are replaced while the store pauses for its arbiter. */
-        REPLACED_IN_PAUSE
+        REPLACED_IN_PAUSE,
+        /** Scaling leaves at most two instances, and kills the others after four seconds. */
+        SHORT_GRACE
     }
 
     static final long MILLI = 1_000_000;
@@ -150,6 +152,14 @@ record DeployPlan(
                 seed, 8 + (int) (seed % 12), 3, features, deaf.gossipNanos, deaf.spreadNanos, deaf.faults);
     }
 
+    /** Returns a run in which gossip fails, and instances have little time to stop. */
+    static DeployPlan shortGrace(long seed) {
+        DeployPlan deaf = deaf(seed);
+        Set<Feature> features = EnumSet.of(Feature.SHORT_GRACE);
+        features.addAll(deaf.features);
+        return new DeployPlan(seed, deaf.instances, 3, features, deaf.gossipNanos, deaf.spreadNanos, deaf.faults);
+    }
+
     /** Returns a run without an arbiter, whose last instance the others take for dead. */
     static DeployPlan lastUnheard(long seed) {
         Set<Feature> features = EnumSet.of(Feature.LAST_UNHEARD);
@@ -186,6 +196,11 @@ record DeployPlan(
     /** Returns the product's default or a short one; zero for none. */
     Duration lease() {
         return Duration.ofSeconds(!hasLease() ? 0 : seed % 2 == 0 ? 30 : 10);
+    }
+
+    /** Returns the time that an instance has to stop. */
+    long graceNanos() {
+        return (has(Feature.SHORT_GRACE) ? 4 : 30) * SECOND;
     }
 
     Goal goal() {

@@ -129,7 +129,10 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 awaitReady();
                 retire(old, patient);
             }
-            case SCALE -> scale(1 + (int) (step.strength() * step.strength() * MAX_INSTANCES));
+            case SCALE -> {
+                int most = plan().has(DeployPlan.Feature.SHORT_GRACE) ? 2 : MAX_INSTANCES;
+                scale(1 + (int) (step.strength() * step.strength() * most));
+            }
             case RECREATE -> recreate(patient);
             case RETURN -> crashAndReturn(step);
             default -> lose(step);

@@ -36,9 +36,6 @@ final class Node extends Host implements NodeProcess {
     private static final long MILLI = DeployPlan.MILLI;
     private static final long SECOND = DeployPlan.SECOND;
 
-    /** As in the product, a node waits for others for four fifths of its grace period. */
-    private static final long GRACE = 30 * SECOND;
-
     final Pod pod;
     final Gossip gossip;
     final Calls calls;
@@ -152,7 +149,9 @@ final class Node extends Host implements NodeProcess {
         graceNanos = world.nowNanos();
         run(() -> {
             boolean isHurried = world.plan().has(DeployPlan.Feature.HURRIED);
-            life.leave(Duration.ofNanos(isHurried ? random.nextLong(SECOND) : GRACE * 4 / 5));
+            // As in the product, a node waits for others for four fifths of its grace period.
+            life.leave(Duration.ofNanos(
+                    isHurried ? random.nextLong(SECOND) : world.plan().graceNanos() * 4 / 5));
             long workers = random.nextLong(random.nextInt(4) == 0 ? 2 * SECOND : 20 * MILLI);
             after(
                     workers,
@@ -165,11 +164,13 @@ final class Node extends Host implements NodeProcess {
 
     /** The platform kills a process that a pause or its arbiter has held up. */
     private void checkGrace() {
-        long left = graceNanos + GRACE - world.nowNanos();
+        long left = graceNanos + world.plan().graceNanos() - world.nowNanos();
         if (running && left > 0) {
             world.after(left, this::checkGrace);
         } else if (running) {
-            Invariant.GRACE.require(wasHeldUpSince(graceNanos), () -> this + " still runs");
+            // A short grace period may end before a node hears that its replica was removed.
+            boolean isRelieved = world.plan().has(DeployPlan.Feature.SHORT_GRACE) && !world.judge.isVoter(pod);
+            Invariant.GRACE.require(isRelieved || wasHeldUpSince(graceNanos), () -> this + " still runs");
             world.remove(pod);
         }
     }

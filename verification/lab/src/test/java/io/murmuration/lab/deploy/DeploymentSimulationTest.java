@@ -58,6 +58,15 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void votersHandOverWithinAShortTimeoutAlsoIfGossipDoesNotTellWhoLeaves() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
+            SeedRun run = DeployPlan.shortGrace(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void anInstanceWithoutAReplicaKeepsTheStoreAlsoIfNoGossipReachesIt() {
         for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
             SeedRun run = DeployPlan.isolated(seed).run(Timeline.NONE);
