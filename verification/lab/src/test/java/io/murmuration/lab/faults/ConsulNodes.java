@@ -24,7 +24,7 @@ final class ConsulNodes extends PortNodes {
     void awaitAll() {
         for (String endpoint : endpoints()) {
             Awaitility.await(endpoint + " lists all nodes")
-                    .atMost(PATIENCE)
+                    .atMost(START)
                     .until(() -> get("http://" + endpoint + "/v1/catalog/nodes").size()
                             == endpoints().size());
         }

@@ -30,7 +30,7 @@ final class EtcdNodes extends PortNodes {
         awaitAnswers(endpoints());
         for (String endpoint : endpoints()) {
             Awaitility.await(endpoint + " lists all members")
-                    .atMost(PATIENCE)
+                    .atMost(START)
                     .ignoreExceptions()
                     .until(() -> ask(endpoint, "/v3/cluster/member/list", "{}")
                                     .findValues("clientURLs")

@@ -20,6 +20,9 @@ abstract class PortNodes implements AutoCloseable {
 
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** On a busy machine, three JVMs can take more than a minute to start. */
+    static final Duration START = Duration.ofMinutes(3);
+
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private final List<StoreProcess> nodes = new ArrayList<>();

@@ -21,7 +21,7 @@ final class ZooKeeperNodes extends PortNodes {
     void awaitAll() {
         for (String endpoint : endpoints()) {
             Awaitility.await(endpoint + " serves as a voter")
-                    .atMost(PATIENCE)
+                    .atMost(START)
                     .until(() -> mode(endpoint).matches("standalone|leader|follower"));
         }
     }
