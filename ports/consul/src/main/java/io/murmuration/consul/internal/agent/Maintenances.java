@@ -105,6 +105,9 @@ public final class Maintenances {
             Bytes value = keepsLasting && before.filter(Maintenance::isLasting).isPresent()
                     ? Maintenance.encodeLasting(instance, reason)
                     : Maintenance.encode(instance, reason);
+            if (before.filter(each -> each.value().equals(value)).isPresent()) {
+                return CompletableFuture.completedStage(true);
+            }
             Compare same = Compare.unchangedSince(
                     mark, before.map(KeyValue::modRevision).orElse(0L));
             return kv.commitRecipe(
@@ -237,7 +240,7 @@ public final class Maintenances {
             }
         }
         for (Bytes mark : entry == null ? view.marks() : Set.<Bytes>of()) {
-            if ((own.contains(mark) || isOf(node, mark)) && view.reasonOf(mark).startsWith(CatalogView.OF_NODE)) {
+            if ((own.contains(mark) || isOf(node, mark)) && view.isOfNode(mark)) {
                 writes.put(mark, new Op.Delete(KeyRange.single(mark), false));
             }
         }

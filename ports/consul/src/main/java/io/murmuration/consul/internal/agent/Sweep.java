@@ -122,9 +122,7 @@ public final class Sweep {
                         ? PortThread.done()
                         : commit(Txn.onlyIf(guard, delete(ConsulKeys.maintenance(name)))))
                 .thenCompose(ended -> unmark(
-                        view.marks().stream()
-                                .filter(mark -> Maintenances.isOf(name, mark)
-                                        && view.reasonOf(mark).startsWith(CatalogView.OF_NODE)),
+                        view.marks().stream().filter(mark -> Maintenances.isOf(name, mark) && view.isOfNode(mark)),
                         guard))
                 .thenCompose(done -> registrations(name, guard));
     }

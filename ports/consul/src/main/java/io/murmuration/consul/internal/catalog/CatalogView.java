@@ -327,6 +327,11 @@ public final class CatalogView implements AutoCloseable {
         return entry != null && !Maintenance.isLasting(entry);
     }
 
+    /** Returns whether a port of this site has set such a mark for the maintenance of its node. */
+    public boolean isOfNode(Bytes mark) {
+        return endsWithInstance(mark) && reasonOf(mark).startsWith(OF_NODE);
+    }
+
     /** Returns the keys of the marks of maintenance. */
     public Set<Bytes> marks() {
         return marks;

@@ -368,6 +368,17 @@ class InstancesTest {
     }
 
     @Test
+    void theMarkOfAnOperatorLastsWhateverItsReasonSays() {
+        one.register(WEB);
+        String id = cluster.await(services.list("web")).get(0).id();
+
+        cluster.await(services.beginMaintenance("web", id, "node in maintenance: new disk"));
+        pass(2);
+
+        assertThat(inRotation("web")).isEmpty();
+    }
+
+    @Test
     void aNewInstanceInheritsNoMarkThatAnOutageHasLeft() {
         one.register(WEB);
         ServiceInstance former = cluster.await(services.list("web")).get(0);
