@@ -73,14 +73,21 @@ final class ConsensusReadiness {
         return needsAgreement ? ofStore().or(node::startingPort) : Optional.empty();
     }
 
-    /** Whether the others have ended or are cut off, none of them serves without the only voter. */
+    /** Only an arbiter shows a node that hears nobody that it has not been replaced. */
     private boolean servesAlone() throws InterruptedException {
         Optional<ClusterStore> store = node.store();
+        if (store.isEmpty()
+                || store.get()
+                        .arbiter()
+                        .filter(known -> known.problem().isEmpty())
+                        .isEmpty()) {
+            return false;
+        }
         boolean isOnlyVoter = answer(node.consensusStats()).stream()
                 .flatMap(stats -> stats.replicas().stream())
                 .map(CoordinationStats.Replica::status)
                 .anyMatch(own -> own.group().equals(GroupSettings.STORE) && isOnlyVoter(own));
-        return isOnlyVoter && store.isPresent() && !isRefused(store.get());
+        return isOnlyVoter && !isRefused(store.get());
     }
 
     private static boolean isOnlyVoter(GroupStatus own) {
@@ -109,6 +116,9 @@ final class ConsensusReadiness {
         String waiting = store.waiting();
         if (!waiting.isEmpty() && (hasNeverUsedArbiter(store) || isRefused(store))) {
             return Optional.of(waiting);
+        }
+        if (store.arbiter().filter(arbiter -> arbiter.leaseMillis() > 0).isPresent() && isRefused(store)) {
+            return Optional.of("the store answers no reads: its leader may wait for the arbiter");
         }
         Optional<NodeAdvertisement> unfit = advertised().filter(own -> own.stage() == NodeAdvertisement.Stage.UNFIT);
         if (unfit.isPresent() && !unfit.get().isTransient()) {

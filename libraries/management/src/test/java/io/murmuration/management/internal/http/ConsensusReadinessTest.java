@@ -6,6 +6,7 @@ import io.murmuration.consensus.CoordinationStats;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.node.ArbiterWatch;
 import io.murmuration.membership.member.Address;
 import io.murmuration.membership.member.Attributes;
 import io.murmuration.membership.member.Member;
@@ -16,6 +17,7 @@ import io.murmuration.membership.member.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,16 +84,41 @@ class ConsensusReadinessTest {
         node.publish(new MembershipEvent.ViewIsolated(node.view.version() + 1));
     }
 
+    private void arbiter(long leaseMillis, String problem) {
+        store.arbiter =
+                Optional.of(new ArbiterWatch.Status("db", 1, leaseMillis, problem, "", false, true, Instant.EPOCH));
+    }
+
     @Test
     void anIsolatedNodeIsReadyOnlyWhileItServesAsTheOnlyVoter() throws IOException {
+        arbiter(30_000, "");
         isolateBeside("voter");
         assertThat(ready("", 503)).contains("the node is isolated");
 
         isolateBeside("learner");
         ready("", 200);
 
-        store.failure = Optional.of(new IllegalStateException("the store pauses"));
+        store.refusesReads = true;
         assertThat(ready("", 503)).contains("the node is isolated");
+    }
+
+    @Test
+    void anIsolatedVoterThatMayHaveBeenReplacedIsNotReady() throws IOException {
+        isolateBeside("learner");
+        ready("", 503);
+
+        arbiter(0, "the folder is away");
+        ready("", 503);
+    }
+
+    @Test
+    void aNodeThatReachesTheArbiterIsNotReadyWhileTheLeaderWaitsForIt() throws IOException {
+        group(1, "voter");
+        arbiter(30_000, "");
+        ready("?agreement", 200);
+
+        store.refusesReads = true;
+        assertThat(ready("?agreement", 503)).contains("may wait for the arbiter");
     }
 
     /** Gives the group these voters beside the leader, and this node that role. */

@@ -63,7 +63,9 @@ final class StubStore extends ClusterStore {
     volatile Optional<Services> services = Optional.empty();
     final CopyOnWriteArrayList<KeyValue> entries = new CopyOnWriteArrayList<>();
     volatile String waiting = "";
+    volatile Optional<ArbiterWatch.Status> arbiter = Optional.empty();
     volatile boolean client;
+    volatile boolean refusesReads;
     volatile boolean paused;
     volatile Optional<ReplicaAddress> own = Optional.empty();
 
@@ -141,6 +143,9 @@ final class StubStore extends ClusterStore {
 
     @Override
     public CompletionStage<StoreStatus> status() {
+        if (refusesReads) {
+            return CompletableFuture.failedStage(new IllegalStateException("the store pauses"));
+        }
         return answer("status", new StoreStatus(9, 3, 2, 100, 1_000, 50, 500, -1));
     }
 
@@ -238,7 +243,7 @@ final class StubStore extends ClusterStore {
 
     @Override
     public Optional<ArbiterWatch.Status> arbiter() {
-        return Optional.empty();
+        return arbiter;
     }
 
     @Override
