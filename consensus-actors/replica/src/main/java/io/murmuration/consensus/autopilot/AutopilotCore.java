@@ -106,6 +106,7 @@ public final class AutopilotCore {
     private boolean hurries;
 
     private boolean keepsVote;
+    private boolean keepsLead;
 
     /** What follows the step that is under way; null if none is. */
     private @Nullable Runnable afterStep;
@@ -160,6 +161,11 @@ public final class AutopilotCore {
         } else {
             afterStep = () -> then.accept(true);
         }
+    }
+
+    /** Sets whether this leader, if it leaves, lets its {@link Departure} choose the next one. */
+    public void keepLead(boolean keeps) {
+        keepsLead = keeps;
     }
 
     private void lookSoon() {
@@ -274,7 +280,7 @@ public final class AutopilotCore {
         if (paused != null) {
             String text = "paused: " + paused + (step == null ? "" : "; otherwise: " + decision.reason());
             report(text, true, decision.warnings(), "");
-        } else if (step == null) {
+        } else if (step == null || (keepsLead && hurries && step instanceof Step.HandOver)) {
             report(decision.reason(), false, decision.warnings(), "");
         } else if (!keepsVote
                 || groupView.replicaInfos().stream().filter(ReplicaInfo::voter).count() > 1) {

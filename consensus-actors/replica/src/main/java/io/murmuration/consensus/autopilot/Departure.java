@@ -8,7 +8,6 @@ import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement.Stage;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
-import io.murmuration.consensus.group.GroupSettings;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.membership.member.MemberState;
 import java.time.Duration;
@@ -40,6 +39,12 @@ public final class Departure {
     /** After its patience, a transient node has this long to remove its replica itself. */
     private static final long OWN_STEPS_NANOS = 2_000_000_000L;
 
+    /**
+     * Without backups, a node that gives up saves nothing. So it goes on for this long after a
+     * change of the voters, whatever its patience. That lasts through a slow election.
+     */
+    private static final long PERSISTENCE_NANOS = 10_000_000_000L;
+
     /** A voter waits this long for gossip about a learner that it does not know. */
     private static final long STRANGER_NANOS = 3_000_000_000L;
 
@@ -48,6 +53,9 @@ public final class Departure {
 
     /** After that time, so many more changes of the leader show that gossip fails. */
     private static final int RESTLESS_CHANGES = 6;
+
+    /** The same for a node whose patience has ended. */
+    private static final int RESTLESS_CHANGES_IF_LATE = 2;
 
     private static final Step STOP = new Step(Deed.NOTHING, 0);
 
@@ -63,6 +71,9 @@ public final class Departure {
     private long untilNanos;
     private long answeredNanos;
 
+    /** When the voters have last changed, or the node has begun to leave. */
+    private long changedNanos;
+
     /** The longest log of a learner that has not caught up. */
     private long heirIndex;
 
@@ -74,6 +85,8 @@ public final class Departure {
     private boolean removed;
     private long term;
     private int leaderChanges;
+    private boolean isRestless;
+    private boolean lacksBackups;
     private boolean hasHadLastChance;
 
     /** Since when gossip takes all heirs for dead, although one answers the leader; else null. */
@@ -88,6 +101,7 @@ public final class Departure {
         this.isTransient = isTransient;
         beganNanos = nowNanos;
         answeredNanos = nowNanos;
+        changedNanos = nowNanos;
         this.patienceNanos = patienceNanos;
         untilNanos = nowNanos + patienceNanos;
     }
@@ -136,11 +150,31 @@ public final class Departure {
         return advances;
     }
 
+    /**
+     * Notes a change of the voters, and returns whether that may keep the node beyond its patience.
+     * Voters leave one at a time, and those that give up early take the majority with them.
+     */
+    public boolean extendForChange(GroupView group, long nowNanos) {
+        List<Long> voters = group.replicaInfos().stream()
+                .filter(ReplicaInfo::voter)
+                .map(ReplicaInfo::replica)
+                .sorted()
+                .toList();
+        boolean hasChanged = !lastVoters.isEmpty() && !voters.equals(lastVoters);
+        lastVoters = voters;
+        if (hasChanged) {
+            changedNanos = nowNanos;
+            untilNanos = nowNanos - untilNanos > 0 ? nowNanos : untilNanos;
+        }
+        return hasChanged && untilNanos - nowNanos < PERSISTENCE_NANOS;
+    }
+
     /** No leader has answered. Returns the next step. */
     public Step unanswered(long nowNanos) {
         why = "no leader answers";
         long most = isTransient ? LEADERLESS_NANOS : LEADERLESS_LASTING_NANOS;
-        return nowNanos - answeredNanos >= most || isOver(nowNanos) ? STOP : new Step(Deed.WAIT, 0);
+        boolean isNeeded = lastVoters.contains(replica) && persists(nowNanos);
+        return (nowNanos - answeredNanos >= most && !isNeeded) || isOver(nowNanos) ? STOP : new Step(Deed.WAIT, 0);
     }
 
     /**
@@ -158,12 +192,13 @@ public final class Departure {
         long gossipNanos = Math.min(STRANGER_NANOS, patienceNanos / PART_FOR_GOSSIP);
         leaderChanges += status.term() != term && nowNanos - beganNanos >= gossipNanos ? 1 : 0;
         term = status.term();
+        isRestless |= isTransient
+                && leaderChanges >= (nowNanos - untilNanos < 0 ? RESTLESS_CHANGES : RESTLESS_CHANGES_IF_LATE);
         Step step;
         if (own == null) {
             step = STOP;
         } else if (isTransient) {
             lookForDisowned(status, group, nowNanos);
-            extendWhileVotersChange(status, group, nowNanos);
             boolean byItself = paused || isOld(status) || isRestless() || hasDisownedHeir(group);
             step = forGood(status, group, fleet, byItself, nowNanos);
         } else {
@@ -184,23 +219,6 @@ public final class Departure {
         boolean settled = settledIndex != 0 && status.appliedIndex() >= settledIndex;
         settledIndex = settledIndex == 0 ? status.lastIndex() : settledIndex;
         return settled || isOver(nowNanos) ? STOP : waitFor("the group completes a change");
-    }
-
-    /**
-     * Voters leave one at a time, and those that give up before their turn take the majority with
-     * them. A group of an application does not wait, as the store must still take its log.
-     */
-    private void extendWhileVotersChange(GroupStatus status, GroupView group, long nowNanos) {
-        List<Long> voters = group.replicaInfos().stream()
-                .filter(ReplicaInfo::voter)
-                .map(ReplicaInfo::replica)
-                .sorted()
-                .toList();
-        boolean advances = lastVoters.contains(replica) && !voters.equals(lastVoters);
-        if (advances && nowNanos - untilNanos > 0 && status.group().equals(GroupSettings.STORE)) {
-            untilNanos = nowNanos;
-        }
-        lastVoters = voters;
     }
 
     private void lookForDisowned(GroupStatus status, GroupView group, long nowNanos) {
@@ -224,9 +242,12 @@ public final class Departure {
         return heir != null && heir.stays();
     }
 
-    /** Voters pass the lead back and forth while each thinks that the other one stays. */
-    private boolean isRestless() {
-        return leaderChanges >= RESTLESS_CHANGES;
+    /**
+     * Returns whether voters have passed the lead back and forth, as each thinks that the other one
+     * stays. No replica can be removed meanwhile, so the autopilot must stop that.
+     */
+    public boolean isRestless() {
+        return isRestless;
     }
 
     /**
@@ -235,7 +256,10 @@ public final class Departure {
      */
     public Step withoutBackups(Step planned, GroupStatus status, GroupView group, long nowNanos) {
         ReplicaInfo own = group.replica(replica);
+        lacksBackups = true;
         boolean ends = planned.deed() == Deed.ALONE;
+        // A leader that was just elected has not heard its learners, and refuses to promote them.
+        boolean isEarly = persists(nowNanos);
         boolean isDue =
                 ends ? !hasHadLastChance : planned.deed() == Deed.WAIT && nowNanos - beganNanos >= STRANGER_NANOS;
         if (!isDue
@@ -250,15 +274,21 @@ public final class Departure {
                     && (ends || !heir.caughtUp())
                     && each.active()
                     && GroupView.hasCaughtUp(each, status.commitIndex(), false)) {
-                hasHadLastChance |= ends;
+                hasHadLastChance |= ends && !isEarly;
                 return new Step(Deed.PROMOTE, heir.replica());
             }
         }
-        return planned;
+        return ends && isEarly && (!group.heirsOf(own).isEmpty() || group.coming() > 0)
+                ? waitFor("another instance catches up, to take the place of this one")
+                : planned;
     }
 
     private boolean isOver(long nowNanos) {
-        return nowNanos - untilNanos >= (isTransient ? OWN_STEPS_NANOS : 0);
+        return nowNanos - untilNanos >= (isTransient ? OWN_STEPS_NANOS : 0) && !persists(nowNanos);
+    }
+
+    private boolean persists(long nowNanos) {
+        return lacksBackups && nowNanos - changedNanos < PERSISTENCE_NANOS;
     }
 
     /** Returns whether the leader runs a release that does not relieve nodes. */

@@ -58,7 +58,7 @@ public final class HandoverCore {
         /** Calls {@link Replicas#keepVote}, unless the node only gives its replica up. */
         void keepVote(Consumer<Boolean> then);
 
-        /** The time limit has restarted, because an heir receives the state. */
+        /** The time limit has restarted, because an heir receives the state or voters change. */
         void extended();
 
         /** Tells the operator what a replica has been waiting for, once for each reason. */
@@ -118,8 +118,9 @@ public final class HandoverCore {
      * One replica of the node.
      *
      * @param own gives what it has published last
+     * @param keepLead calls {@link AutopilotCore#keepLead}
      */
-    public record Replica(String group, Supplier<OwnReplica> own, GroupCalls calls) {}
+    public record Replica(String group, Supplier<OwnReplica> own, GroupCalls calls, Consumer<Boolean> keepLead) {}
 
     /** The node asks the leader again after this time. */
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -294,8 +295,13 @@ public final class HandoverCore {
                 untilNanos = now + patienceNanos;
                 node.extended();
             }
+            // A group of an application gets no more time, as the store must still take its log.
+            if (isStore && goal.isTransient() && departure.extendForChange(group, now)) {
+                node.extended();
+            }
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
             Step step = departure.next(status, group, fleet, paused, now);
+            replica.keepLead().accept(departure.isRestless());
             return isStore && lacksBackups ? departure.withoutBackups(step, status, group, now) : step;
         }
 

@@ -135,8 +135,10 @@ class DepartureTest {
                 .mapToObj(id -> new ReplicaInfo(id, "n" + id, "", true, true, true, 0, LEAVES))
                 .toList();
         GroupStatus status = new GroupStatus("store", 1, 1, "leader", 1, 1, 9, 9, 1, 9, 0, true, replicas, 0);
+        GroupView group = new GroupView(1, infos, 0, 3);
+        departure.extendForChange(group, second * SECOND);
         return departure
-                .next(status, new GroupView(1, infos, 0, 3), new Fleet("n2", List.of()), false, second * SECOND)
+                .next(status, group, new Fleet("n2", List.of()), false, second * SECOND)
                 .deed();
     }
 

@@ -96,7 +96,8 @@ class HandoverCoreTest {
                             1,
                             now < second * SECOND ? Configuration.of(1, 2) : Configuration.of(1),
                             List.of(SELF, PARTNER)),
-                    this);
+                    this,
+                    keeps -> {});
         }
 
         @Override

@@ -54,7 +54,11 @@ record DeployPlan(
         LAST_UNHEARD,
         /** In the end, all instances are replaced while the store pauses for its arbiter. */
         REPLACED_IN_PAUSE,
-        /** Scaling leaves at most two instances, and kills the others after four seconds. */
+        /** Scaling leaves at most two instances. */
+        SHRINKS,
+        /** Messages take 80 ms while instances stop. */
+        FAR,
+        /** Instances are killed four seconds after they were told to stop. */
         SHORT_GRACE
     }
 
@@ -153,9 +157,11 @@ record DeployPlan(
     }
 
     /** Returns a run in which gossip fails, and instances have little time to stop. */
-    static DeployPlan shortGrace(long seed) {
+    static DeployPlan shortOfTime(long seed) {
         DeployPlan deaf = deaf(seed);
-        Set<Feature> features = EnumSet.of(Feature.SHORT_GRACE);
+        Set<Feature> features = seed % 2 == 0
+                ? EnumSet.of(Feature.SHRINKS, Feature.SHORT_GRACE)
+                : EnumSet.of(Feature.SHRINKS, Feature.HURRIED, Feature.FAR);
         features.addAll(deaf.features);
         return new DeployPlan(seed, deaf.instances, 3, features, deaf.gossipNanos, deaf.spreadNanos, deaf.faults);
     }

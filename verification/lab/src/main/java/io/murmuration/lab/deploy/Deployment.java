@@ -130,7 +130,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 retire(old, patient);
             }
             case SCALE -> {
-                int most = plan().has(DeployPlan.Feature.SHORT_GRACE) ? 2 : MAX_INSTANCES;
+                int most = plan().has(DeployPlan.Feature.SHRINKS) ? 2 : MAX_INSTANCES;
                 scale(1 + (int) (step.strength() * step.strength() * most));
             }
             case RECREATE -> recreate(patient);
@@ -485,7 +485,7 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         return node.pod == unheard || (plan().has(DeployPlan.Feature.ISOLATED) && isAnyStopping());
     }
 
-    private boolean isAnyStopping() {
+    boolean isAnyStopping() {
         return pods.stream().anyMatch(pod -> pod.exists() && pod.stopping);
     }
 

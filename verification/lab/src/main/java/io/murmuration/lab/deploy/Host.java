@@ -90,6 +90,7 @@ abstract class Host {
         sent++;
         if (world.troubles.connects(place, to)) {
             long latency = world.plan().isSteady() ? DeployPlan.MILLI / 2 : random.nextLong(2 * DeployPlan.MILLI);
+            latency += world.plan().has(DeployPlan.Feature.FAR) && world.isAnyStopping() ? 80 * DeployPlan.MILLI : 0;
             lastArrivalNanos = Math.max(lastArrivalNanos, world.nowNanos() + 1 + latency);
             world.simulation().trace().add(lastArrivalNanos + to);
             world.after(lastArrivalNanos - world.nowNanos(), arrival);

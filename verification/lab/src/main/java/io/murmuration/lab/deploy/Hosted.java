@@ -72,7 +72,8 @@ final class Hosted implements LocalReplicas {
         Replica store = node.replica;
         return store == null
                 ? null
-                : new HandoverCore.Replica(GroupSettings.STORE, store::own, new StoreCalls(node.calls, () -> true));
+                : new HandoverCore.Replica(
+                        GroupSettings.STORE, store::own, new StoreCalls(node.calls, () -> true), store.pilot::keepLead);
     }
 
     @Override

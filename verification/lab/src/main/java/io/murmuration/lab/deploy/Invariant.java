@@ -11,7 +11,7 @@ public enum Invariant implements Guarantee {
     TOKENS_RISE("a write gets a higher revision than all that were acknowledged before it began"),
     VOTERS_KEPT("without an arbiter, a crash never lowers the number of voters"),
     HANDED_OVER("a voter that stops in order and reaches a majority is no voter when it ends"),
-    GRACE("an instance that stops in order ends within its grace period, unless its heir is receiving the state"),
+    GRACE("an instance that stops in order ends within its grace period, unless its handover still advances"),
     PROGRESS(
             "with a lease, or while a majority lives, instances get ready, and the cluster gets its voters and spares"),
     NO_FALSE_ALARM("no instance reports that the record is missing, has gone back or names a foreign cluster"),

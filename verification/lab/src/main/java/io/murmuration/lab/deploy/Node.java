@@ -156,10 +156,14 @@ final class Node extends Host implements NodeProcess {
             after(
                     workers,
                     () -> life.awaitRelief(
-                            () -> graceNanos = world.nowNanos(),
+                            () -> graceNanos = isShort() ? graceNanos : world.nowNanos(),
                             outcome -> after(random.nextLong(20 * MILLI), this::end)));
         });
         checkGrace();
+    }
+
+    private boolean isShort() {
+        return world.plan().has(DeployPlan.Feature.SHORT_GRACE);
     }
 
     /** The platform kills a process that a pause or its arbiter has held up. */
@@ -169,7 +173,7 @@ final class Node extends Host implements NodeProcess {
             world.after(left, this::checkGrace);
         } else if (running) {
             // A short grace period may end before a node hears that its replica was removed.
-            boolean isRelieved = world.plan().has(DeployPlan.Feature.SHORT_GRACE) && !world.judge.isVoter(pod);
+            boolean isRelieved = isShort() && !world.judge.isVoter(pod);
             Invariant.GRACE.require(isRelieved || wasHeldUpSince(graceNanos), () -> this + " still runs");
             world.remove(pod);
         }

@@ -60,7 +60,7 @@ class DeploymentSimulationTest {
     @Test
     void votersHandOverWithinAShortTimeoutAlsoIfGossipDoesNotTellWhoLeaves() {
         for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
-            SeedRun run = DeployPlan.shortGrace(seed).run(Timeline.NONE);
+            SeedRun run = DeployPlan.shortOfTime(seed).run(Timeline.NONE);
 
             assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
         }

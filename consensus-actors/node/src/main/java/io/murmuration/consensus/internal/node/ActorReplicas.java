@@ -59,7 +59,8 @@ record ActorReplicas(
 
     private HandoverCore.Replica of(HostedReplica each) {
         ActorCalls calls = new ActorCalls(hosts.calls(Coordination.STORE), hosts.calls(each.name), node);
-        return new HandoverCore.Replica(each.name, each::own, calls);
+        return new HandoverCore.Replica(
+                each.name, each::own, calls, keeps -> each.autopilot.tell(new AutopilotActor.KeepLead(keeps)));
     }
 
     @Override

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /** Runs the {@link AutopilotCore} of one replica. Contains no rules of its own. */
 final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> implements AutopilotCore.Node {
 
-    sealed interface Command permits Published, Answered, KeepVote, Wake {}
+    sealed interface Command permits Published, Answered, KeepVote, KeepLead, Wake {}
 
     /** An event of the store's replica on this node. */
     record Published(GroupEvent event) implements Command {}
@@ -39,6 +39,9 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
 
     /** See {@link AutopilotCore#keepVote}. */
     record KeepVote(Consumer<Boolean> then) implements Command {}
+
+    /** See {@link AutopilotCore#keepLead}. */
+    record KeepLead(boolean keeps) implements Command {}
 
     enum Wake implements Command {
         TICK,
@@ -100,6 +103,7 @@ final class AutopilotActor extends AbstractBehavior<AutopilotActor.Command> impl
                 .onMessage(Published.class, published -> run(() -> core.published(published.event())))
                 .onMessage(Answered.class, answered -> run(answered.input()))
                 .onMessage(KeepVote.class, keep -> run(() -> core.keepVote(keep.then())))
+                .onMessage(KeepLead.class, keep -> run(() -> core.keepLead(keep.keeps())))
                 .onMessageEquals(Wake.TICK, () -> run(() -> core.tick(timing.nowNanos())))
                 .onMessageEquals(Wake.MEMBERS, () -> run(core::membersChanged))
                 .onMessageEquals(Wake.LOOK, () -> run(core::wake))
