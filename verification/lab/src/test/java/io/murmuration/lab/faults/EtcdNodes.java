@@ -43,7 +43,7 @@ final class EtcdNodes extends PortNodes {
     void awaitAnswers(List<String> some) {
         for (String endpoint : some) {
             Awaitility.await(endpoint + " answers a read")
-                    .atMost(PATIENCE)
+                    .atMost(START)
                     .ignoreExceptions()
                     .until(() ->
                             ask(endpoint, "/v3/kv/range", "{\"key\":\"YQ==\"}").has("header"));
