@@ -61,6 +61,7 @@ public final class Departure {
 
     private final long replica;
     private final boolean isTransient;
+    private final boolean lacksBackups;
     private final long beganNanos;
     private final long patienceNanos;
     private final Silence silence = new Silence(Duration.ofSeconds(1));
@@ -86,7 +87,6 @@ public final class Departure {
     private long term;
     private int leaderChanges;
     private boolean isRestless;
-    private boolean lacksBackups;
     private boolean hasHadLastChance;
 
     /** Since when gossip takes all heirs for dead, although one answers the leader; else null. */
@@ -95,10 +95,14 @@ public final class Departure {
     /** The heir that keeps answering the leader while gossip takes it for dead; 0 = none. */
     private long disowned;
 
-    /** @param patienceNanos for how long it waits for other nodes */
-    public Departure(long replica, boolean isTransient, long nowNanos, long patienceNanos) {
+    /**
+     * @param lacksBackups whether the replica is of a transient store without an arbiter
+     * @param patienceNanos for how long it waits for other nodes
+     */
+    public Departure(long replica, boolean isTransient, boolean lacksBackups, long nowNanos, long patienceNanos) {
         this.replica = replica;
         this.isTransient = isTransient;
+        this.lacksBackups = lacksBackups;
         beganNanos = nowNanos;
         answeredNanos = nowNanos;
         changedNanos = nowNanos;
@@ -173,8 +177,7 @@ public final class Departure {
     public Step unanswered(long nowNanos) {
         why = "no leader answers";
         long most = isTransient ? LEADERLESS_NANOS : LEADERLESS_LASTING_NANOS;
-        boolean isNeeded = lastVoters.contains(replica) && persists(nowNanos);
-        return (nowNanos - answeredNanos >= most && !isNeeded) || isOver(nowNanos) ? STOP : new Step(Deed.WAIT, 0);
+        return nowNanos - answeredNanos >= most || isOver(nowNanos) ? STOP : new Step(Deed.WAIT, 0);
     }
 
     /**
@@ -256,7 +259,6 @@ public final class Departure {
      */
     public Step withoutBackups(Step planned, GroupStatus status, GroupView group, long nowNanos) {
         ReplicaInfo own = group.replica(replica);
-        lacksBackups = true;
         boolean ends = planned.deed() == Deed.ALONE;
         // A leader that was just elected has not heard its learners, and refuses to promote them.
         boolean isEarly = persists(nowNanos);

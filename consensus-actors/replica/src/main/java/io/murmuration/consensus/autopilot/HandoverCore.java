@@ -238,7 +238,16 @@ public final class HandoverCore {
             this.isStore = isStore;
             // The store's last voter may have the same time limit, and must still take the log.
             long until = isStore ? untilNanos : untilNanos - patienceNanos / PART_FOR_PARKING;
-            departure = new Departure(replica.own().get().id(), goal.isTransient(), now, Math.max(0, until - now));
+            departure = new Departure(
+                    replica.own().get().id(),
+                    goal.isTransient(),
+                    isStore && lacksBackups(),
+                    now,
+                    Math.max(0, until - now));
+        }
+
+        private boolean lacksBackups() {
+            return goal.isTransient() && !replicas.hasArbiter();
         }
 
         /** The status is taken after the read, so it is not that of a former leader. */
@@ -262,10 +271,11 @@ public final class HandoverCore {
                 return;
             }
             MembershipView view = node.view();
-            boolean slow = status == null
-                    && untilNanos - now > SLOW_ANSWER.toNanos() * 2
+            boolean mayAnswer = status == null
                     && (mayTakeOver(replica) || replica.own().get().majorityMayAnswer(view, goal.isTransient()));
-            if (slow) {
+            boolean slow = mayAnswer && untilNanos - now > SLOW_ANSWER.toNanos() * 2;
+            // The last seconds are for a backup, if there is a place for one.
+            if (slow || (mayAnswer && isStore && lacksBackups())) {
                 departure.majorityLives(now);
             }
             answer = slow ? SLOW_ANSWER : status == null ? ANSWER : answer;
@@ -290,8 +300,7 @@ public final class HandoverCore {
 
         private Step next(GroupStatus status, MembershipView view, boolean paused, long now) {
             GroupView group = GroupView.of(status, view, new AbsenceTracker(), goal, isStore);
-            boolean lacksBackups = goal.isTransient() && !replicas.hasArbiter();
-            if (lacksBackups && departure.extendForHeir(status.replicas(), group, now)) {
+            if (lacksBackups() && departure.extendForHeir(status.replicas(), group, now)) {
                 untilNanos = now + patienceNanos;
                 node.extended();
             }
@@ -302,7 +311,7 @@ public final class HandoverCore {
             Fleet fleet = isStore ? Fleet.of(view) : new Fleet(view.self(), List.of());
             Step step = departure.next(status, group, fleet, paused, now);
             replica.keepLead().accept(departure.isRestless());
-            return isStore && lacksBackups ? departure.withoutBackups(step, status, group, now) : step;
+            return isStore && lacksBackups() ? departure.withoutBackups(step, status, group, now) : step;
         }
 
         /** A follower may lead by the time that its request arrives, which a reseat refuses. */

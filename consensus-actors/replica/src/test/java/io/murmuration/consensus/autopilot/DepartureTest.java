@@ -32,7 +32,7 @@ class DepartureTest {
                         new ReplicaInfo(3, "n3", "", false, true, false, 0, STAYS)),
                 0,
                 3);
-        Departure departure = new Departure(1, true, 0, 24 * SECOND);
+        Departure departure = new Departure(1, true, true, 0, 24 * SECOND);
         for (int second = 0; second < 1_000; second++) {
             ReplicaStatus learner = new ReplicaStatus(
                     new ReplicaAddress(3, "n3", "h:3"),
@@ -76,7 +76,7 @@ class DepartureTest {
                 .map(id -> new ReplicaInfo(id, "n" + id, "", true, true, true, 0, id == leader ? LEAVES : otherVoter))
                 .toList();
         GroupStatus status = new GroupStatus("store", 1, leader, "leader", leader, 1, 9, 9, 1, 9, 0, true, replicas, 0);
-        return new Departure(leader, true, 0, 24 * SECOND)
+        return new Departure(leader, true, true, 0, 24 * SECOND)
                 .next(status, new GroupView(leader, voters, 0, 3), new Fleet("n", List.of()), true, second * SECOND);
     }
 
@@ -93,7 +93,7 @@ class DepartureTest {
                         new ReplicaInfo(3, "n3", "", false, true, false, 0, STAYS)),
                 0,
                 3);
-        Departure departure = new Departure(1, true, 0, 24 * SECOND);
+        Departure departure = new Departure(1, true, true, 0, 24 * SECOND);
         Step promotion = new Step(Deed.PROMOTE, 3);
         Step alone = new Step(Deed.ALONE, 0);
 
@@ -116,7 +116,7 @@ class DepartureTest {
         GroupView after =
                 new GroupView(1, List.of(own, new ReplicaInfo(4, "n4", "", false, true, false, 0, STAYS)), 0, 3);
         ReplicaStatus newcomer = new ReplicaStatus(new ReplicaAddress(4, "n4", "h:4"), "learner", 0, true, "snapshot");
-        Departure departure = new Departure(1, true, 0, 24 * SECOND);
+        Departure departure = new Departure(1, true, true, 0, 24 * SECOND);
         Fleet fleet = new Fleet("n1", List.of());
 
         assertThat(departure.next(status, before, fleet, false, 0).deed()).isEqualTo(Deed.WAIT);
@@ -144,7 +144,7 @@ class DepartureTest {
 
     @Test
     void aLateVoterDoesNotGiveUpWhileOthersAreRemoved() {
-        Departure departure = new Departure(2, true, 0, 4 * SECOND);
+        Departure departure = new Departure(2, true, false, 0, 4 * SECOND);
 
         assertThat(deedAmong(5, departure, 4)).isEqualTo(Deed.REMOVE);
         assertThat(deedAmong(4, departure, 6)).isEqualTo(Deed.REMOVE);

@@ -9,10 +9,17 @@ import io.murmuration.consensus.exchange.GroupStatus.ReplicaStatus;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
+import io.murmuration.membership.member.NodeId;
+import io.murmuration.membership.member.Tags;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -46,6 +53,12 @@ class HandoverCoreTest {
     }
 
     @Test
+    void withoutBackupsItOutlastsAnOutageThatIsLongerThanItsPatience() {
+        assertThat(new Leaver(false, 8, 0).seeingAll().leaveWithin(4)).isEqualTo("LAST at 8 s");
+        assertThat(new Leaver(false, NEVER, 0).seeingAll().leaveWithin(4)).isEqualTo("STAYS at 10 s");
+    }
+
+    @Test
     void anHeirMayBePromotedAfterItsPatienceUntilItsWorkersHaveEnded() {
         Leaver leaver = new Leaver(false, 0, 0);
         HandoverCore core = new HandoverCore(leaver, new Goal(3, SECOND, true, List.of()), Duration.ofSeconds(1));
@@ -69,6 +82,7 @@ class HandoverCoreTest {
         private final long storeSecond;
         private final long otherSecond;
         private final ArrayDeque<Runnable> due = new ArrayDeque<>();
+        private final TreeMap<String, Member> members = new TreeMap<>();
         private long now;
         private boolean keepsVote;
         private String ended = "";
@@ -79,8 +93,21 @@ class HandoverCoreTest {
             this.otherSecond = otherSecond;
         }
 
+        Leaver seeingAll() {
+            for (String name : List.of("n1", "n2")) {
+                Attributes attributes = new Attributes(1, new Address(name, 7100), Map.of(), Tags.none(), 1, 1);
+                members.put(name, new Member(new NodeId(name, 1), 0, MemberState.ALIVE, attributes));
+            }
+            return this;
+        }
+
         String leave() {
-            HandoverCore core = new HandoverCore(this, new Goal(3, SECOND, true, List.of()), Duration.ofSeconds(24));
+            return leaveWithin(24);
+        }
+
+        String leaveWithin(int seconds) {
+            HandoverCore core =
+                    new HandoverCore(this, new Goal(3, SECOND, true, List.of()), Duration.ofSeconds(seconds));
             core.await();
             core.begin(now);
             while (ended.isEmpty() && now < NEVER * SECOND) {
@@ -130,7 +157,7 @@ class HandoverCoreTest {
 
         @Override
         public MembershipView view() {
-            return new MembershipView(1, 1, "n1", new TreeMap<>(), false);
+            return new MembershipView(1, 1, "n1", members, false);
         }
 
         @Override
