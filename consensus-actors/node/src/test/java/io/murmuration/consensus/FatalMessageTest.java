@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 class FatalMessageTest {
 
     private static final int STRING_SERIALIZER = 20;
+    private static final String STORE = "murmuration.consensus { expect = 1, client.deadline = 50 s }";
     private static final String SETTINGS = """
             murmuration.consensus.client.candidate-ttl = 30 s
             akka.jvm-exit-on-fatal-error = off
@@ -56,7 +57,7 @@ class FatalMessageTest {
 
     @Test
     void itsFailureStaysStoredAlthoughTheNodeStopsInOrder() {
-        try (TestNode store = TestNode.joined("store", "murmuration.consensus.expect = 1", List.of());
+        try (TestNode store = TestNode.joined("store", STORE, List.of());
                 TestNode node =
                         TestNode.joined("node", SETTINGS + "murmuration.consensus.role = client", List.of(store))) {
             get(store.coordination.start());

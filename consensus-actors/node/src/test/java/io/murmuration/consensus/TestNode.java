@@ -35,6 +35,7 @@ public final class TestNode implements AutoCloseable {
             akka {
               loglevel = WARNING
               stdout-loglevel = OFF
+              actor.testkit.typed.system-shutdown-default = 60 s
               coordinated-shutdown.run-by-actor-system-terminate = off
               coordinated-shutdown.run-by-jvm-shutdown-hook = off
               actor.default-dispatcher.fork-join-executor.parallelism-max = 2
