@@ -73,7 +73,7 @@ final class ConsensusReadiness {
         return needsAgreement ? ofStore().or(node::startingPort) : Optional.empty();
     }
 
-    /** Only an arbiter shows a node that hears nobody that it has not been replaced. */
+    /** An isolated node may have been replaced. It needs its arbiter to rule that out. */
     private boolean servesAlone() throws InterruptedException {
         Optional<ClusterStore> store = node.store();
         if (store.isEmpty()
