@@ -379,6 +379,19 @@ class InstancesTest {
     }
 
     @Test
+    void aRepeatedMaintenanceWritesNothing() {
+        one.register(WEB);
+        one.put("agent/service/maintenance/web?enable=true&reason=disk", "");
+        pass(2);
+        long revision = cluster.await(first.coordination().kv().status()).revision();
+
+        one.put("agent/service/maintenance/web?enable=true&reason=disk", "");
+
+        assertThat(inRotation("web")).isEmpty();
+        assertThat(cluster.await(first.coordination().kv().status()).revision()).isEqualTo(revision);
+    }
+
+    @Test
     void aNewInstanceInheritsNoMarkThatAnOutageHasLeft() {
         one.register(WEB);
         ServiceInstance former = cluster.await(services.list("web")).get(0);
