@@ -32,12 +32,16 @@ final class Isolation {
 
     void tick() {
         if (node.nowNanos() >= nextAt()) {
-            table.isolated(true);
+            table.isolated(!node.isolated);
         }
     }
 
     long nextAt() {
-        boolean hasOthers = table.others().size() >= 2;
-        return node.isolated || !hasOthers ? Node.NEVER : node.nowNanos() + heardAt + afterNanos - node.runningNanos();
+        int others = table.others().size();
+        if (node.isolated) {
+            // No packet will end it once all other members were removed.
+            return others == 0 ? node.nowNanos() : Node.NEVER;
+        }
+        return others < 2 ? Node.NEVER : node.nowNanos() + heardAt + afterNanos - node.runningNanos();
     }
 }

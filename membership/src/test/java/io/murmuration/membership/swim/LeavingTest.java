@@ -210,7 +210,7 @@ class LeavingTest {
     }
 
     @Test
-    void anIsolatedNodeCanRemoveTheOthers() {
+    void anIsolatedNodeCanRemoveTheOthersAndIsThenAlone() {
         Cores cores = Cores.formed("a", "b", "c");
         Core a = cores.get("a");
         cores.crash("b");
@@ -221,5 +221,11 @@ class LeavingTest {
         cores.call(a, swim -> swim.remove("b", cores.clock(), a));
 
         assertThat(a.state("b")).isEqualTo(MemberState.LEFT);
+        cores.call(a, swim -> assertThat(swim.view().isolated()).isTrue());
+
+        cores.call(a, swim -> swim.remove("c", cores.clock(), a));
+        cores.run(15_000);
+
+        cores.call(a, swim -> assertThat(swim.view().isolated()).isFalse());
     }
 }
