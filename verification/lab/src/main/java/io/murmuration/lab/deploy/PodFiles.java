@@ -115,7 +115,7 @@ final class PodFiles implements NodeFiles {
                             acceptance.clusterId(),
                             acceptance.replicas(),
                             origin.startMicros(),
-                            origin.backup().isEmpty() ? null : () -> world.arbiter.backups.open(origin.backup()),
+                            origin.backup().isEmpty() ? null : world.arbiter.backups.completed(origin.backup()),
                             origin.isFinal(),
                             quiet)
                     .snapshot();

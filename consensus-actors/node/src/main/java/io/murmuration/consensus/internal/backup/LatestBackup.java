@@ -7,7 +7,6 @@ import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogRefusedException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,8 +23,8 @@ public record LatestBackup(String place, Source source, Backup.Summary summary, 
 
     /** Reads and checks a backup. Returns nothing if another cluster has written it. */
     static Optional<LatestBackup> of(long cluster, String place, Source source) throws IOException {
-        try (InputStream in = source.open()) {
-            Backup.Summary summary = Backup.verify(in);
+        try {
+            Backup.Summary summary = source.read((group, content) -> {});
             if (summary.head().clusterId() != cluster) {
                 return Optional.empty();
             }
@@ -41,15 +40,11 @@ public record LatestBackup(String place, Source source, Backup.Summary summary, 
 
     private static Map<String, Long> countEntries(Source source) throws IOException {
         Map<String, Long> entries = new TreeMap<>();
-        try (InputStream in = source.open()) {
-            new BackupReader(in).read((group, content) -> {
-                if (!group.name().equals(Coordination.STORE)) {
-                    entries.put(group.name(), GroupImage.countEntries(content));
-                }
-            });
-        } catch (IllegalArgumentException unreadable) {
-            throw new IOException(unreadable.getMessage(), unreadable);
-        }
+        source.read((group, content) -> {
+            if (!group.name().equals(Coordination.STORE)) {
+                entries.put(group.name(), GroupImage.countEntries(content));
+            }
+        });
         return entries;
     }
 
@@ -82,8 +77,8 @@ public record LatestBackup(String place, Source source, Backup.Summary summary, 
      * @throws LogRefusedException if it can no longer be read
      */
     public void read(BackupReader.Taker taker) {
-        try (InputStream in = source.open()) {
-            new BackupReader(in).read(taker);
+        try {
+            source.read(taker);
         } catch (IOException e) {
             throw new LogRefusedException(
                     LogRefusedException.Reason.NO_LOG,

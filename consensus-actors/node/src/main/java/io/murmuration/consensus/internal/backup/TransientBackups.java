@@ -7,6 +7,7 @@ import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.internal.backup.BackupNames.Entry;
+import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import java.io.BufferedInputStream;
@@ -201,6 +202,16 @@ public final class TransientBackups {
         }
     }
 
+    /** Returns such a backup, with what the others of its cluster have more of its groups. */
+    public Source completed(String name) throws IOException {
+        List<Source> others = written(list()).stream()
+                .map(Entry::name)
+                .filter(other -> !other.equals(name) && !names.isImported(name))
+                .<Source>map(other -> () -> stream(other))
+                .toList();
+        return CompletedBackup.of(() -> open(name), others);
+    }
+
     private InputStream stream(String name) throws IOException {
         return new BufferedInputStream(arbiter.get(name), BUFFER_BYTES);
     }
@@ -240,7 +251,7 @@ public final class TransientBackups {
     public Optional<LatestBackup> latest(long cluster) throws IOException {
         Set<String> there = list();
         String name = written(there).stream().max(order(there)).map(Entry::name).orElse(null);
-        return name == null ? Optional.empty() : LatestBackup.of(cluster, locate(name), () -> stream(name));
+        return name == null ? Optional.empty() : LatestBackup.of(cluster, locate(name), completed(name));
     }
 
     /** Returns the time of the backup with the highest revision. */

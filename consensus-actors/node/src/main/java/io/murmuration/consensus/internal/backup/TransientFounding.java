@@ -40,6 +40,15 @@ public record TransientFounding(
     @FunctionalInterface
     public interface Source {
         InputStream open() throws IOException;
+
+        /** Passes its groups on, and checks it. */
+        default Backup.Summary read(BackupReader.Taker taker) throws IOException {
+            try (InputStream in = open()) {
+                return new BackupReader(in).read(taker);
+            } catch (IllegalArgumentException unreadable) {
+                throw new IOException(unreadable.getMessage(), unreadable);
+            }
+        }
     }
 
     /** @throws IllegalArgumentException if the time is out of range, or a founder is too old */
@@ -141,11 +150,6 @@ public record TransientFounding(
     }
 
     private static void read(Source backup, BackupReader.Taker taker) throws IOException {
-        try (InputStream in = backup.open()) {
-            Backup.Summary read = new BackupReader(in).read(taker);
-            BackupReader.storeOf(read);
-        } catch (IllegalArgumentException unreadable) {
-            throw new IOException(unreadable.getMessage(), unreadable);
-        }
+        BackupReader.storeOf(backup.read(taker));
     }
 }

@@ -278,7 +278,7 @@ final class TransientStorage {
                         acceptance.clusterId(),
                         acceptance.replicas(),
                         origin.startMicros(),
-                        folder == null ? null : () -> folder.open(origin.backup()),
+                        folder == null ? null : folder.completed(origin.backup()),
                         origin.isFinal(),
                         quiet)
                 .found(

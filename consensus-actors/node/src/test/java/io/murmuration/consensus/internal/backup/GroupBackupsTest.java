@@ -13,6 +13,7 @@ import io.murmuration.consensus.raft.EntryType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,28 @@ class GroupBackupsTest {
         TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 2);
 
         keepsTheLastBackupOfEachGroup(backup -> backups.deleteSurplus(backups.save(backup, bytes -> {})));
+    }
+
+    @Test
+    void aGroupContinuesFromTheVoterThatHadMostOfItAlthoughItsStoreWasBehind() throws IOException {
+        TransientBackups backups = new TransientBackups(new FolderArbiter(folder), "shop", 9);
+        String newest =
+                backups.save(backup(9, 1, "counter"), bytes -> {}).saved().file();
+        backups.save(backup(8, 2, "counter"), bytes -> {});
+        backups.save(backup(7, 5, "counter"), bytes -> {});
+        String damaged =
+                backups.save(backup(6, 7, "counter"), bytes -> {}).saved().file();
+        Files.writeString(folder.resolve(damaged), "!", StandardOpenOption.APPEND);
+        List<String> taken = new ArrayList<>();
+
+        backups.completed(newest)
+                .read((group, content) -> taken.add(group.name() + " "
+                        + (group.name().equals("store") ? group.version() : GroupImage.countEntries(content))));
+
+        assertThat(taken).containsExactly("store 9", "counter 5");
+        LatestBackup latest = backups.latest(CLUSTER).orElseThrow();
+        assertThat(latest.store().version()).isEqualTo(9);
+        assertThat(latest.isAhead("counter", 2, 5)).isTrue();
     }
 
     @Test
