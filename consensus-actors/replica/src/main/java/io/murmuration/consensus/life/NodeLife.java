@@ -290,7 +290,7 @@ public final class NodeLife {
 
     private void keepSpares(Stay current) {
         boolean hasEnded = fleet.hasEnded(current.cluster());
-        if (hasEnded || (generations == null && current.hasMissedEnd(fleet))) {
+        if (hasEnded || current.hasMissedEnd(fleet)) {
             String cluster = Long.toHexString(current.cluster());
             String fate = hasEnded ? "has ended" : "has gone before it answered";
             process.log(Level.WARN, "the cluster " + fate + ", so this node starts over: cluster=" + cluster);

@@ -54,6 +54,8 @@ record DeployPlan(
         LAST_UNHEARD,
         /** In the end, all instances are replaced while the store pauses for its arbiter. */
         REPLACED_IN_PAUSE,
+        /** In the end, all replicas are lost, and newcomers join before gossip shows that. */
+        JOINED_TOO_LATE,
         /** Scaling leaves at most two instances. */
         SHRINKS,
         /** Messages take 80 ms while instances stop. */
@@ -176,6 +178,15 @@ record DeployPlan(
     static DeployPlan replacedInPause(long seed) {
         Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.LEASE, Feature.REPLACED_IN_PAUSE);
         return new DeployPlan(seed, 1 + (int) (seed % 7), 1, features, 40 * MILLI, 20 * MILLI, List.of());
+    }
+
+    /** Returns a run whose new instances join a cluster that has just lost all its replicas. */
+    static DeployPlan joinedTooLate(long seed) {
+        Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.JOINED_TOO_LATE);
+        if (seed % 2 == 0) {
+            features.add(Feature.LEASE);
+        }
+        return new DeployPlan(seed, 6 + (int) (seed % 3), 1, features, 40 * MILLI, 20 * MILLI, List.of());
     }
 
     boolean has(Feature feature) {

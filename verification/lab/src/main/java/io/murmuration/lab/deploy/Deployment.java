@@ -79,6 +79,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 replaceInPause();
             } else if (plan().has(DeployPlan.Feature.LAST_UNHEARD)) {
                 stopBesideUnheard();
+            } else if (plan().has(DeployPlan.Feature.JOINED_TOO_LATE)) {
+                joinTooLate();
             }
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
@@ -166,6 +168,17 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         Invariant.GRACE.require(old.stream().noneMatch(Pod::exists), () -> old + " wait for " + last);
         Invariant.HANDED_OVER.require(judge.lives(cluster), () -> "the store has ended beside " + last);
         unheard = null;
+        settle();
+    }
+
+    /** T-7. Once the seeds list only new instances, those need no person. */
+    private void joinTooLate() {
+        List<Pod> old = staying();
+        old.stream().filter(pod -> pod.node != null && pod.node.replica != null).forEach(this::remove);
+        start(1 + random.nextInt(3));
+        simulation().runUntil(nowNanos() + SECOND + random.nextLong(15 * SECOND));
+        retire(old, true);
+        await(this::isReady, () -> staying() + " wait for a cluster that has never answered them");
         settle();
     }
 

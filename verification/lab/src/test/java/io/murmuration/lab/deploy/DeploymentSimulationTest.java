@@ -85,6 +85,15 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void instancesThatHaveJoinedALostClusterContinueFromItsBackup() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
+            SeedRun run = DeployPlan.joinedTooLate(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void aStoreThatPausesForItsArbiterMovesToNewInstances() {
         for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
             SeedRun run = DeployPlan.replacedInPause(seed).run(Timeline.NONE);

@@ -99,7 +99,8 @@ final class RecoveryRun {
         Survey.Answer best = survey.mostAdvanced().orElse(null);
         if (best == null) {
             refuse("no running node has a log of cluster " + hex(former) + ": start a node that has its directory,"
-                    + " or stop all nodes and restore a backup");
+                    + " or stop all nodes and restore a backup. Transient instances with an arbiter need no restore:"
+                    + " replace them all, and the new ones continue from its backup");
             return;
         }
         chosen = best;
