@@ -130,6 +130,26 @@ public final class ExternalInstances {
         return change(service, id, before -> before.map(known -> known.with(health, reason)), OptionalLong.empty());
     }
 
+    /**
+     * Makes the instances critical that stay without a lease on the machine of a member. A removed
+     * member looks like one that has left, beside which a program may go on.
+     */
+    public CompletionStage<?> reportRemoved(String node) {
+        return PagedRead.read(kv, KeyRange.prefix(InstanceCodec.prefix(""))).thenCompose(read -> {
+            List<ServiceInstance> beside = read.entries().stream()
+                    .filter(entry -> entry.session() == 0)
+                    .flatMap(entry -> CatalogCopy.decoded(entry).stream())
+                    .filter(each -> each.uid() == 0 && each.node().equals(node))
+                    .toList();
+            CompletionStage<Boolean> reported = CompletableFuture.completedStage(true);
+            for (ServiceInstance each : beside) {
+                reported = reported.thenCompose(
+                        before -> report(each.service(), each.id(), Health.CRITICAL, "its node was removed"));
+            }
+            return reported;
+        });
+    }
+
     /** Removes an instance; returns whether it existed. */
     public CompletionStage<Boolean> deregister(String service, String id) {
         return change(service, id, before -> Optional.empty(), OptionalLong.empty());

@@ -16,6 +16,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The routes that a node answers by itself. */
 final class NodeRoutes {
@@ -23,6 +25,9 @@ final class NodeRoutes {
     static final int MOST_BODY_BYTES = 8_192;
 
     static final long NODE_SECONDS = 5;
+
+    private static final long STORE_SECONDS = 2;
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRoutes.class);
 
     private final ManagedNode node;
     private final ConsensusReadiness consensus;
@@ -43,12 +48,38 @@ final class NodeRoutes {
         try {
             String name = query.required("name");
             query.refuseOthers();
+            keepOutOfRotation(name);
             return Answer.json(200, MembersJson.plain(await(node.remove(name))));
         } catch (IllegalArgumentException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return Answer.error(409, String.valueOf(cause.getMessage()));
+        }
+    }
+
+    /** A member can also be removed while the store has no majority, so this waits only briefly. */
+    private void keepOutOfRotation(String name) throws InterruptedException {
+        MembershipView view = node.view();
+        boolean mayRemove = !name.equals(view.self())
+                && view.member(name)
+                        .filter(each -> !each.isLive() || view.isolated())
+                        .isPresent();
+        Optional<ClusterStore> store = node.store();
+        if (mayRemove && store.isPresent()) {
+            try {
+                store.get()
+                        .services()
+                        .external()
+                        .reportRemoved(name)
+                        .toCompletableFuture()
+                        .get(STORE_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.warn(
+                        "instances that were registered beside a removed member may return to rotation: member={}"
+                                + " advice=\"remove it again when the store answers\"",
+                        name);
+            }
         }
     }
 
