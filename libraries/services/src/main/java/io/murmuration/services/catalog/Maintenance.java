@@ -1,7 +1,6 @@
 package io.murmuration.services.catalog;
 
 import io.murmuration.consensus.api.Bytes;
-import io.murmuration.consensus.api.KeyValue;
 import io.murmuration.services.api.Health;
 import io.murmuration.services.api.ServiceInstance;
 import java.util.ArrayList;
@@ -45,8 +44,8 @@ public final class Maintenance {
     }
 
     /** Returns whether a mark stays when its instance leaves Consul's port. */
-    public static boolean isLasting(KeyValue mark) {
-        return InstanceCodec.decode(mark.key(), mark.value()).uid() == LASTING;
+    public static boolean isLasting(Bytes mark, Bytes value) {
+        return InstanceCodec.decode(mark, value).uid() == LASTING;
     }
 
     /** Returns the value of an operator's mark, which lasts until it is ended. */
@@ -59,6 +58,11 @@ public final class Maintenance {
         return encode(instance, reason, PLAIN);
     }
 
+    /** Returns a reason in one line, as a mark keeps it. */
+    public static String line(String reason) {
+        return reason.replaceAll("[\\p{Cc}\\p{Cs}]", " ").strip();
+    }
+
     private static Bytes encode(ServiceInstance instance, String reason, long process) {
         return InstanceCodec.encode(new ServiceInstance(
                 instance.service(),
@@ -69,7 +73,7 @@ public final class Maintenance {
                 "maintenance",
                 process,
                 Health.CRITICAL,
-                reason.isBlank() ? "no reason given" : reason));
+                line(reason).isEmpty() ? "no reason given" : line(reason)));
     }
 
     /**

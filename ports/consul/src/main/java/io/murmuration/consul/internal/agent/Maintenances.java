@@ -68,9 +68,10 @@ public final class Maintenances {
 
     public CompletionStage<Void> ofInstance(ServiceInstance instance, boolean enable, String reason, Sender sender) {
         String service = instance.service();
-        String own = reason.isBlank()
+        String line = Maintenance.line(reason);
+        String own = line.isEmpty()
                 ? NO_REASON.formatted("service")
-                : reason.strip().startsWith(CatalogView.OF_NODE) ? '"' + reason + '"' : reason;
+                : line.startsWith(CatalogView.OF_NODE) ? '"' + line + '"' : line;
         return sender.mayWrite(List.of(Sender.service(service)))
                 .thenCompose(allowed -> {
                     String marked = enable ? own : reasonOfNode();
@@ -102,7 +103,9 @@ public final class Maintenances {
             Optional<KeyValue> before = read.entries().stream()
                     .filter(each -> each.key().equals(mark))
                     .findAny();
-            Bytes value = keepsLasting && before.filter(Maintenance::isLasting).isPresent()
+            Bytes value = keepsLasting
+                            && before.filter(each -> Maintenance.isLasting(mark, each.value()))
+                                    .isPresent()
                     ? Maintenance.encodeLasting(instance, reason)
                     : Maintenance.encode(instance, reason);
             if (before.filter(each -> each.value().equals(value)).isPresent()) {
@@ -124,7 +127,7 @@ public final class Maintenances {
                 "the reason has more than " + CheckDefinition.TEXT + " characters");
         Bytes key = ConsulKeys.maintenance(node);
         Op op = enable
-                ? Op.put(key, Bytes.of(reason.isBlank() ? NO_REASON.formatted("node") : reason))
+                ? Op.put(key, Bytes.of(Maintenance.line(reason).isEmpty() ? NO_REASON.formatted("node") : reason))
                 : new Op.Delete(KeyRange.single(key), false);
         return sender.mayWrite(List.of(Sender.service("")))
                 .thenCompose(allowed -> thread.take(kv.commitConsul(Txn.of(op))))
@@ -139,7 +142,9 @@ public final class Maintenances {
     /** Returns the reason in the marks of this node; empty if it is not in maintenance. */
     private String reasonOfNode() {
         KeyValue entry = view.maintenanceOf(node);
-        return entry == null ? "" : CatalogView.OF_NODE + entry.value().utf8();
+        return entry == null
+                ? ""
+                : CatalogView.OF_NODE + Maintenance.line(entry.value().utf8());
     }
 
     /**

@@ -302,8 +302,9 @@ public final class CatalogView implements AutoCloseable {
                 members.missed(instance);
                 return null;
             }
-            String reason = reasonOf(Maintenance.key(instance.service(), instance.id()));
-            boolean isOfNode = reason.startsWith(OF_NODE);
+            Bytes mark = Maintenance.key(instance.service(), instance.id());
+            String reason = reasonOf(mark);
+            boolean isOfNode = isOfNode(mark);
             NodeEntry node = nodeOf(
                     instance.node().isEmpty() ? instance.address() : instance.node(),
                     instance.address(),
@@ -321,13 +322,13 @@ public final class CatalogView implements AutoCloseable {
         return entry == null ? "" : InstanceCodec.decode(mark, entry.value()).reason();
     }
 
-    /** Returns whether this site has such a mark, and a port has set it. */
+    /** Returns whether there is such a mark, and a port has set it. */
     public boolean endsWithInstance(Bytes mark) {
-        KeyValue entry = catalogue.get(mark);
-        return entry != null && !Maintenance.isLasting(entry);
+        KeyValue entry = catalogue.get(root.concat(mark));
+        return entry != null && !Maintenance.isLasting(mark, entry.value());
     }
 
-    /** Returns whether a port of this site has set such a mark for the maintenance of its node. */
+    /** Returns whether a port has set such a mark for the maintenance of its node. */
     public boolean isOfNode(Bytes mark) {
         return endsWithInstance(mark) && reasonOf(mark).startsWith(OF_NODE);
     }

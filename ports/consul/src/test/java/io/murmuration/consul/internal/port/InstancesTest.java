@@ -376,6 +376,27 @@ class InstancesTest {
         pass(2);
 
         assertThat(inRotation("web")).isEmpty();
+        assertThat(two.get("health/state/critical").all("/CheckID")).containsExactly("_service_maintenance:web");
+    }
+
+    @Test
+    void controlCharactersInAReasonDoNotChangeWhatItsMarkMeans() {
+        one.register(WEB);
+        String id = cluster.await(services.list("web")).get(0).id();
+        for (String route : List.of("agent/service/maintenance/web", "agent/maintenance")) {
+            for (String reason : List.of("%01", "node%20in%20maintenance:%0Adisk", "%1B".repeat(300) + "disk")) {
+                one.put(route + "?enable=true&reason=" + reason, "");
+                pass(1);
+                assertThat(inRotation("web")).as("%s %s", route, reason).isEmpty();
+
+                one.put(route + "?enable=false", "");
+                assertThat(inRotation("web")).as("%s %s", route, reason).containsExactly(id);
+            }
+        }
+
+        cluster.await(services.beginMaintenance("web", id, "\b"));
+
+        assertThat(inRotation("web")).isEmpty();
     }
 
     @Test
