@@ -36,6 +36,9 @@ class QuickStartTest {
     private static final Pattern COUNTED = Pattern.compile("\\w+ counted to \\d+|ann has \\d+ items");
     private static final Pattern WORKS = Pattern.compile("\\w+ works on the report|the till serves ann");
 
+    /** Three JVMs start while other tests of the suite run Maven. */
+    private static final long PATIENCE_SECONDS = 180;
+
     private final Documents documents = Documents.ofProject();
     private final List<Node> nodes = new ArrayList<>();
 
@@ -49,9 +52,9 @@ class QuickStartTest {
 
         /** Returns the number in the next line that has a count. */
         long awaitCount() throws InterruptedException {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
             List<String> before = new ArrayList<>();
-            String line = lines.poll(60, TimeUnit.SECONDS);
+            String line = lines.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
             while (line != null && !COUNTED.matcher(line).matches()) {
                 before.add(line);
                 line = lines.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -62,7 +65,7 @@ class QuickStartTest {
 
         void kill() throws InterruptedException {
             process.destroyForcibly();
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -111,7 +114,7 @@ class QuickStartTest {
         String address = "127.0.0.1:"
                 + START.matcher(page).results().findFirst().orElseThrow().group(2);
         try (MurmurationClient client = MurmurationClient.connect(address)) {
-            assertThat(client.kv().get("count").toCompletableFuture().get(60, TimeUnit.SECONDS))
+            assertThat(client.kv().get("count").toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS))
                     .isPresent();
         }
 
@@ -128,7 +131,7 @@ class QuickStartTest {
 
     /** Returns the node that works on the report, or has the till. */
     private static Node worker(List<Node> among) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (System.nanoTime() - end < 0) {
             for (Node node : among) {
                 String line = node.lines().poll(100, TimeUnit.MILLISECONDS);
