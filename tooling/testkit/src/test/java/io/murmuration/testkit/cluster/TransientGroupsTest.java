@@ -474,6 +474,34 @@ class TransientGroupsTest {
         }
     }
 
+    /** The record names only a scheduled backup. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3 s", "1 hour"})
+    void aReplicaWhoseStoreIsBehindTheBackupKeepsAGroupThatIsAheadOfIt(String every) {
+        String arbiter = "\narbiter.url = \"" + folder + "\"";
+        try (Platform platform = new Platform("transient = on\nexpect = 1\nbackup.every = " + every + arbiter)) {
+            Instance first = platform.start(1).get(0);
+            List<Instance> others = platform.start(2);
+            platform.await("three vote", () -> platform.voters().size() == 3);
+            Instance survivor = platform.start(1).get(0);
+            write(platform, survivor, "early");
+            platform.pass(A_WHILE.multipliedBy(2));
+            platform.cutOff(List.of(survivor), true);
+            write(platform, survivor, "kept");
+            platform.await(first.coordination.kv().put("only", "in a backup"));
+            platform.pass(A_WHILE.multipliedBy(3));
+
+            platform.crash(others);
+            platform.stop(List.of(first));
+            platform.pass(Duration.ofSeconds(80));
+
+            assertThat(read(platform, survivor)).isEqualTo("kept");
+            Instance next = afterStopOfAll(platform);
+            assertThat(read(platform, next)).isEqualTo("kept");
+            assertThat(platform.await(next.coordination.kv().get("only"))).isPresent();
+        }
+    }
+
     @Test
     void aReplicaThatContinuesTheStoreTakesTheGroupsThatItLacksFromTheBackup() {
         String arbiter = "arbiter { lease = 10 s, wait-for-voters = 5 s, url = \"" + folder + "\" }";

@@ -4,6 +4,7 @@ import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.TransientFounding.Source;
+import io.murmuration.consensus.log.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ record CompletedBackup(Source chosen, Map<String, Source> ahead) implements Sour
                     });
                 }
             } catch (IOException e) {
-                LOG.warn("a backup cannot give the groups that the newest one misses: reason={}", e.getMessage());
+                LOG.warn("a backup cannot give the groups that the newest one misses: reason={}", FileErrors.text(e));
             }
         }
         return ahead;

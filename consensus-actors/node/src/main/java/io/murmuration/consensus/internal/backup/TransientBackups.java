@@ -251,7 +251,12 @@ public final class TransientBackups {
     public Optional<LatestBackup> latest(long cluster) throws IOException {
         Set<String> there = list();
         String name = written(there).stream().max(order(there)).map(Entry::name).orElse(null);
-        return name == null ? Optional.empty() : LatestBackup.of(cluster, locate(name), completed(name));
+        return name == null ? Optional.empty() : read(cluster, name);
+    }
+
+    /** Returns the backup with this name, if that cluster has written it. */
+    public Optional<LatestBackup> read(long cluster, String name) throws IOException {
+        return LatestBackup.of(cluster, locate(name), completed(name));
     }
 
     /** Returns the time of the backup with the highest revision. */

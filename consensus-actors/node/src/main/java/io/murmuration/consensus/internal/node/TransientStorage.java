@@ -2,6 +2,7 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.ClusterRecovery;
+import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
@@ -16,6 +17,7 @@ import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
 import io.murmuration.consensus.internal.backup.TransientFounding;
 import io.murmuration.consensus.life.NodeFiles.Built;
+import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
@@ -174,28 +176,34 @@ final class TransientStorage {
 
     private Built fromReplica(Claim claim, ReplicaAddress self, long wallMicros) {
         GenerationNote before = directory.note();
+        LatestBackup backup = groupsOfBackup();
+        ClusterRecovery.Recovered done = recover(claim, self, backup);
+        GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
+        if (kind == GenerationNote.Kind.SEALED) {
+            // The replica was sealed after the final backup, which alone says what is current.
+            List<String> outdated =
+                    backup == null ? done.groups() : backup.summary().head().missing();
+            return new Built(null, lossOfGroups("the replica of " + self.node(), outdated), wallMicros);
+        }
+        String loss = kind == GenerationNote.Kind.RESTORED
+                ? "what an admin has restored or recovered on " + self.node()
+                : "the replica of " + self.node()
+                        + (done.newest().equals(Instant.EPOCH)
+                                ? ""
+                                : ", whose last entry was written at " + done.newest());
+        LOG.warn("a cluster is built that may lack the newest writes: from={} files={}", loss, done.keptIn());
+        return new Built(null, loss, wallMicros);
+    }
+
+    /** Takes each group from this node's log or from the backup, whichever has more. */
+    private ClusterRecovery.Recovered recover(Claim claim, ReplicaAddress self, @Nullable LatestBackup backup) {
         directory.nextNote(claim.note());
         try {
-            LatestBackup backup = groupsOfBackup();
             ClusterRecovery.Recovered done = ClusterRecovery.recover(
                             directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()), backup)
                     .recovered();
             deleteOldAside();
-            GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
-            if (kind == GenerationNote.Kind.SEALED) {
-                // The replica was sealed after the final backup, which alone says what is current.
-                List<String> outdated =
-                        backup == null ? done.groups() : backup.summary().head().missing();
-                return new Built(null, lossOfGroups("the replica of " + self.node(), outdated), wallMicros);
-            }
-            String loss = kind == GenerationNote.Kind.RESTORED
-                    ? "what an admin has restored or recovered on " + self.node()
-                    : "the replica of " + self.node()
-                            + (done.newest().equals(Instant.EPOCH)
-                                    ? ""
-                                    : ", whose last entry was written at " + done.newest());
-            LOG.warn("a cluster is built that may lack the newest writes: from={} files={}", loss, done.keptIn());
-            return new Built(null, loss, wallMicros);
+            return done;
         } finally {
             directory.nextNote(GenerationNote.RESTORED);
         }
@@ -234,12 +242,37 @@ final class TransientStorage {
                 found.map(Best::name).orElse(""),
                 found.filter(Best::isFinal).isPresent());
         boolean isFirst = found.isEmpty() && claim.mayBeginEmpty();
-        Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
-        setAside("This node has no more than the newest backup, from which it continues");
-        accept(alone);
-        directory.note(claim.note());
-        createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()));
+        if (found.isEmpty() || !recoverWithOwnGroups(claim, self, found.get())) {
+            Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
+            setAside("This node has no more than the newest backup, from which it continues");
+            accept(alone);
+            directory.note(claim.note());
+            createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()));
+        }
         return new Built(found.map(Best::saved).orElse(null), logOrigin(origin, found, isFirst), wallMicros);
+    }
+
+    /**
+     * A node that is behind a backup in the store may be ahead of it in a group. Returns false,
+     * with the files unchanged, if it has no such logs of the backup's cluster.
+     */
+    private boolean recoverWithOwnGroups(Claim claim, ReplicaAddress self, Best found) throws IOException {
+        if (found.isFinal()
+                || !(directory.standing() instanceof Standing.Initialised own)
+                || own.clusterId() != found.saved().cluster()
+                || directory.groups().stream().allMatch(Coordination.STORE::equals)) {
+            return false;
+        }
+        LatestBackup backup = Objects.requireNonNull(backups)
+                .read(own.clusterId(), found.name())
+                .orElseThrow();
+        try {
+            recover(claim, self, backup);
+            return true;
+        } catch (DamagedLogException e) {
+            LOG.warn("only the backup continues, as a log of this node is damaged: reason={}", e.getMessage());
+            return false;
+        }
     }
 
     private <T> T whileOpen(Callable<T> work) throws IOException {
