@@ -293,6 +293,23 @@ class ServicesTest {
     }
 
     @Test
+    void theInstancesOfAMemberThatIsRemovedInAnOutageBecomeCriticalAfterIt(Cluster cluster) {
+        Services services = services(cluster.node(2));
+        cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.PASSING, 0));
+        cluster.faults().crash(cluster.node(1));
+        cluster.await("it is dead", () -> found(cluster, cluster.node(2)).isEmpty());
+        cluster.faults().crash(cluster.node(3));
+
+        assertThatThrownBy(() -> cluster.await(services.external().reportRemoved("node-1")))
+                .isInstanceOf(CoordinationException.class);
+        cluster.faults().restart(cluster.node(3));
+
+        cluster.await(
+                "it is critical",
+                () -> cluster.await(services.list("billing")).get(0).health() == Health.CRITICAL);
+    }
+
+    @Test
     void anInstanceUnderALeaseIsRemovedWithIt(Cluster cluster) {
         Services services = services(cluster.node(1));
         long lease = cluster.await(cluster.node(1).coordination().leases().grant(Duration.ofSeconds(5)));

@@ -20,6 +20,7 @@ import io.murmuration.services.api.ServiceDefinition;
 import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.catalog.InstanceCodec;
 import io.murmuration.services.catalog.Maintenance;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,9 +133,22 @@ public final class ExternalInstances {
 
     /**
      * Makes the instances critical that stay without a lease on the machine of a member. A removed
-     * member looks like one that has left, beside which a program may go on.
+     * member looks like one that has left, beside which a program may go on. If the returned stage
+     * fails, the node tries again until it succeeds or the member is back.
      */
     public CompletionStage<?> reportRemoved(String node) {
+        return reportAllOf(node).whenComplete((done, failure) -> {
+            if (failure != null) {
+                kv.timing().again(Duration.ofSeconds(1), () -> {
+                    if (members.view().member(node).filter(Member::isLive).isEmpty()) {
+                        reportRemoved(node);
+                    }
+                });
+            }
+        });
+    }
+
+    private CompletionStage<Boolean> reportAllOf(String node) {
         return PagedRead.read(kv, KeyRange.prefix(InstanceCodec.prefix(""))).thenCompose(read -> {
             List<ServiceInstance> beside = read.entries().stream()
                     .filter(entry -> entry.session() == 0)

@@ -76,9 +76,7 @@ final class NodeRoutes {
                         .get(STORE_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 LOG.warn(
-                        "instances that were registered beside a removed member may return to rotation: member={}"
-                                + " advice=\"remove it again when the store answers\"",
-                        name);
+                        "the instances beside a removed member leave rotation when the store answers: member={}", name);
             }
         }
     }
