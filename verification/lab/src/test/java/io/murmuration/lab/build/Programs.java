@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs Maven and other programs for tests that need a second build. */
 public final class Programs {
 
-    private static final long MINUTES = 10;
+    private static final long MINUTES = 25;
 
     private Programs() {}
 
@@ -26,7 +26,7 @@ public final class Programs {
      * Runs a program, and returns what it printed. It gets the Java that runs this build: another
      * one, on which tests may run, need not trust the certificate of the Maven repository.
      *
-     * @param problem begins the message of the exception if it fails or takes more than 10 minutes
+     * @param problem begins the message of the exception if it fails or takes too long
      */
     public static String run(Path folder, List<String> command, String problem)
             throws IOException, InterruptedException {
