@@ -124,9 +124,20 @@ public final class ClusterRecovery {
             ReplicaAddress node,
             QuietTimes quiet,
             @Nullable LatestBackup backup) {
+        NewCluster next = new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT);
+        return recover(directory, next, node, quiet, backup);
+    }
+
+    /** Does the same with the settings that {@code next} has for its logs. */
+    @InternalApi
+    public static Continued recover(
+            NodeDirectory directory,
+            NewCluster next,
+            ReplicaAddress node,
+            QuietTimes quiet,
+            @Nullable LatestBackup backup) {
         return directory.whileOpen(() -> {
-            ClusterRecovery recovery = new ClusterRecovery(
-                    directory, new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT), backup);
+            ClusterRecovery recovery = new ClusterRecovery(directory, next, backup);
             Recovered done = recovery.recover(
                     (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()), quiet);
             return new Continued(done, List.copyOf(recovery.ofBackup));

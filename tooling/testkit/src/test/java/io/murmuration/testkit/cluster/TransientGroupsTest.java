@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -474,11 +475,41 @@ class TransientGroupsTest {
         }
     }
 
+    /** No time passes between a build and its swap, so the log of the build gives the moment. */
+    private void restartInClaim(Platform platform, Instance claimant, Path mount) throws IOException {
+        Path away = folder.resolve("away");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.consensus.internal.node.TransientStorage");
+        ListAppender<ILoggingEvent> unmount = new ListAppender<>() {
+            @Override
+            protected void append(ILoggingEvent line) {
+                if (line.getMessage().startsWith("cluster founded from a backup")
+                        && Files.exists(mount.resolve(line.getArgumentArray()[0].toString()))) {
+                    assertThat(mount.toFile().renameTo(away.toFile())).isTrue();
+                }
+            }
+        };
+        unmount.start();
+        logger.addAppender(unmount);
+        try {
+            platform.await("the cluster is built", () -> Files.exists(away));
+        } finally {
+            logger.detachAppender(unmount);
+        }
+        platform.crash(List.of(claimant));
+        if (Files.exists(mount)) {
+            Files.move(mount, folder.resolve("mount point"));
+        }
+        Files.move(away, mount);
+        platform.restart(claimant);
+    }
+
     /** The record names only a scheduled backup. */
     @ParameterizedTest
-    @ValueSource(strings = {"3 s", "1 hour"})
-    void aReplicaWhoseStoreIsBehindTheBackupKeepsAGroupThatIsAheadOfIt(String every) {
-        String arbiter = "\narbiter.url = \"" + folder + "\"";
+    @CsvSource({"3 s, false", "3 s, true", "1 hour, false"})
+    void aReplicaWhoseStoreIsBehindTheBackupKeepsAGroupThatIsAheadOfIt(String every, boolean restartsInClaim)
+            throws IOException {
+        Path mount = Files.createDirectory(folder.resolve("mount"));
+        String arbiter = "\narbiter.url = \"" + mount + "\"";
         try (Platform platform = new Platform("transient = on\nexpect = 1\nbackup.every = " + every + arbiter)) {
             Instance first = platform.start(1).get(0);
             List<Instance> others = platform.start(2);
@@ -493,9 +524,12 @@ class TransientGroupsTest {
 
             platform.crash(others);
             platform.stop(List.of(first));
+            if (restartsInClaim) {
+                restartInClaim(platform, survivor, mount);
+            }
             platform.pass(Duration.ofSeconds(80));
 
-            assertThat(read(platform, survivor)).isEqualTo("kept");
+            assertThat(read(platform, platform.running.get(0))).isEqualTo("kept");
             Instance next = afterStopOfAll(platform);
             assertThat(read(platform, next)).isEqualTo("kept");
             assertThat(platform.await(next.coordination.kv().get("only"))).isPresent();

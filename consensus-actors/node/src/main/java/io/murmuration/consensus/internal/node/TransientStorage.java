@@ -12,6 +12,7 @@ import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
 import io.murmuration.consensus.internal.backup.TransientBackups.Written;
@@ -197,10 +198,19 @@ final class TransientStorage {
 
     /** Takes each group from this node's log or from the backup, whichever has more. */
     private ClusterRecovery.Recovered recover(Claim claim, ReplicaAddress self, @Nullable LatestBackup backup) {
-        directory.nextNote(claim.note());
+        GenerationNote note = claim.note();
+        // No backup can build these logs again, so a restart must not take them for a copy.
+        directory.nextNote(new GenerationNote(
+                GenerationNote.Kind.UNCLAIMED,
+                note.place(),
+                note.store(),
+                note.generation(),
+                note.cluster(),
+                note.version()));
         try {
+            NewCluster next = new NewCluster(note.cluster(), directory::successorDisk, log);
             ClusterRecovery.Recovered done = ClusterRecovery.recover(
-                            directory, claim.note().cluster(), self, ofSettings.max(claim.quiet()), backup)
+                            directory, next, self, ofSettings.max(claim.quiet()), backup)
                     .recovered();
             deleteOldAside();
             return done;
