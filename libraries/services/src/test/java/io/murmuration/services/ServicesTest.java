@@ -295,18 +295,36 @@ class ServicesTest {
     @Test
     void theInstancesOfAMemberThatIsRemovedInAnOutageBecomeCriticalAfterIt(Cluster cluster) {
         Services services = services(cluster.node(2));
-        cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.PASSING, 0));
+        ServiceInstance beside = cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.PASSING, 0));
         cluster.faults().crash(cluster.node(1));
         cluster.await("it is dead", () -> found(cluster, cluster.node(2)).isEmpty());
         cluster.faults().crash(cluster.node(3));
 
-        assertThatThrownBy(() -> cluster.await(services.external().reportRemoved("node-1")))
-                .isInstanceOf(CoordinationException.class);
+        cluster.await(cluster.node(2).membership().remove("node-1"));
+        cluster.time().advance(Duration.ofSeconds(30));
+        assertThat(services.external().isInRotation(beside)).isFalse();
         cluster.faults().restart(cluster.node(3));
 
         cluster.await(
                 "it is critical",
                 () -> cluster.await(services.list("billing")).get(0).health() == Health.CRITICAL);
+    }
+
+    @Test
+    void aMemberThatOnlyHearsOfARemovalReportsItUntilTheNodeIsBack(Cluster cluster) {
+        Services services = services(cluster.node(2));
+        cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.WARNING, 0));
+        cluster.faults().crash(cluster.node(1));
+        cluster.time().advance(Duration.ofSeconds(30));
+
+        cluster.await(cluster.node(3).membership().remove("node-1"));
+        cluster.time().advance(Duration.ofSeconds(10));
+        assertThat(cluster.await(services.list("billing")).get(0).health()).isEqualTo(Health.CRITICAL);
+
+        cluster.faults().restart(cluster.node(1));
+        cluster.time().advance(Duration.ofSeconds(10));
+        assertThat(found(cluster, cluster.node(2))).hasSize(1);
+        assertThat(cluster.await(services.list("billing")).get(0).health()).isEqualTo(Health.WARNING);
     }
 
     @Test

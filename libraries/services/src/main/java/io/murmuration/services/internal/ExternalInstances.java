@@ -30,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the catalogue, and changes instances that others have registered. Thread-safe. */
 public final class ExternalInstances {
@@ -42,12 +44,21 @@ public final class ExternalInstances {
      */
     public record Entry(ServiceInstance instance, long lease, boolean isNew) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(ExternalInstances.class);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** The reasons of the instances of a removed member, by the health that they had. */
+    private static final Map<Health, String> REMOVED = Map.of(
+            Health.PASSING, "its node was removed",
+            Health.WARNING, "its node was removed while it had a warning");
+
     private final Kv kv;
     private final Members members;
 
     public ExternalInstances(Kv kv, Members members) {
         this.kv = kv;
         this.members = members;
+        members.onRemoval(node -> reportRemoval(node, true));
     }
 
     /**
@@ -132,20 +143,38 @@ public final class ExternalInstances {
     }
 
     /**
-     * Makes the instances critical that stay without a lease on the machine of a member. A removed
-     * member looks like one that has left, beside which a program may go on. If the returned stage
-     * fails, the node tries again until it succeeds or the member is back.
+     * Makes the instances critical that stay without a lease on the machine of a removed member, or
+     * undoes that if it is back. To later members it looks like one that has left, beside which a
+     * program may go on. Each member that has seen the removal does this until it succeeds.
      */
-    public CompletionStage<?> reportRemoved(String node) {
-        return reportAllOf(node).whenComplete((done, failure) -> {
-            if (failure != null) {
-                kv.timing().again(Duration.ofSeconds(1), () -> {
-                    if (members.view().member(node).filter(Member::isLive).isEmpty()) {
-                        reportRemoved(node);
-                    }
-                });
+    private void reportRemoval(String node, boolean isFirstTry) {
+        boolean wasRemoved = members.isRemoved(node);
+        reportAllOf(node).whenComplete((done, failure) -> {
+            if (failure != null && isFirstTry) {
+                LOG.warn("the health of a member's external instances waits for the store: member={}", node);
             }
+            // The copies of the catalogue on this node get the change meanwhile.
+            kv.timing().again(PAUSE, () -> {
+                if (failure != null || wasRemoved != members.isRemoved(node)) {
+                    reportRemoval(node, false);
+                } else {
+                    members.reported(node);
+                }
+            });
         });
+    }
+
+    private ServiceInstance besideItsNode(ServiceInstance known) {
+        if (members.isRemoved(known.node())) {
+            String reason = REMOVED.get(known.health());
+            return reason == null ? known : known.with(Health.CRITICAL, reason);
+        }
+        return REMOVED.entrySet().stream()
+                .filter(each ->
+                        known.health() == Health.CRITICAL && known.reason().equals(each.getValue()))
+                .map(each -> known.with(each.getKey(), ""))
+                .findAny()
+                .orElse(known);
     }
 
     private CompletionStage<Boolean> reportAllOf(String node) {
@@ -157,8 +186,8 @@ public final class ExternalInstances {
                     .toList();
             CompletionStage<Boolean> reported = CompletableFuture.completedStage(true);
             for (ServiceInstance each : beside) {
-                reported = reported.thenCompose(
-                        before -> report(each.service(), each.id(), Health.CRITICAL, "its node was removed"));
+                reported = reported.thenCompose(before -> change(
+                        each.service(), each.id(), known -> known.map(this::besideItsNode), OptionalLong.empty()));
             }
             return reported;
         });
@@ -211,6 +240,7 @@ public final class ExternalInstances {
     /** The first reason for a health is kept: a program may have another one each second. */
     private static boolean isReported(ServiceInstance known, ServiceInstance now) {
         return known.health() == now.health()
+                && (!REMOVED.containsValue(known.reason()) || known.reason().equals(now.reason()))
                 && (!known.reason().isEmpty() || now.reason().isEmpty());
     }
 

@@ -7,6 +7,7 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.membership.Membership;
 import io.murmuration.membership.MembershipListener;
 import io.murmuration.membership.member.Member;
+import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipEvent;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.security.internal.BoundedMap;
@@ -21,8 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest view of the members, and who wants to know when a member comes or goes. Thread-safe.
@@ -33,6 +36,14 @@ public final class Members implements MembershipListener {
 
     /** The newest processes, by name, that have instances and were awaited in vain. */
     private final Map<String, Long> absent = Collections.synchronizedMap(BoundedMap.firstInFirstOut(MOST_ABSENT));
+
+    /**
+     * The members that were removed, each with whether the store has yet to show that. Gossip says
+     * that they have left, but they were dead before, or this node heard nobody.
+     */
+    private final Map<String, Boolean> removed = Collections.synchronizedMap(BoundedMap.firstInFirstOut(MOST_ABSENT));
+
+    private volatile @Nullable Consumer<String> onRemoval;
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Restarts restarts;
@@ -97,7 +108,42 @@ public final class Members implements MembershipListener {
      */
     public boolean isAlive(ServiceInstance instance) {
         MembershipView now = view;
-        return Rotation.isAlive(instance, now) && !(isUnknown(instance, now) && isGivenUp(instance));
+        return Rotation.isAlive(instance, now)
+                && !(isUnknown(instance, now) && isGivenUp(instance))
+                && !removed.getOrDefault(instance.node(), false);
+    }
+
+    /** Passes the name of each member that is removed, and again when it is back. */
+    void onRemoval(Consumer<String> listener) {
+        onRemoval = listener;
+    }
+
+    boolean isRemoved(String name) {
+        return removed.containsKey(name);
+    }
+
+    /** The store now says which instances of this member are out of rotation. */
+    void reported(String name) {
+        removed.replace(name, false);
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Called before the view has the change. */
+    private void noteRemoval(Member member) {
+        Consumer<String> listener = onRemoval;
+        Member before = view.byName().get(member.name());
+        if (listener == null || member.name().equals(view.self())) {
+            return;
+        }
+        if (member.state() == MemberState.LEFT
+                && before != null
+                && before.id().equals(member.id())
+                && (before.state() == MemberState.DEAD || (before.isLive() && view.isolated()))) {
+            removed.put(member.name(), true);
+            listener.accept(member.name());
+        } else if (member.isLive() && removed.remove(member.name()) != null) {
+            listener.accept(member.name());
+        }
     }
 
     /** Says whether an instance lives in a member that this node neither knows nor has given up. */
@@ -170,6 +216,7 @@ public final class Members implements MembershipListener {
     @Override
     public void onSnapshot(MembershipView snapshot) {
         snapshot.members().forEach(member -> noteStart(member, hasSnapshot ? uidOf(member.name()) : 0));
+        snapshot.members().forEach(this::noteRemoval);
         hasSnapshot = true;
         view = snapshot;
         listeners.forEach(Runnable::run);
@@ -179,6 +226,7 @@ public final class Members implements MembershipListener {
     public void onEvent(MembershipEvent event) {
         if (event instanceof MembershipEvent.MemberChanged changed) {
             noteStart(changed.member(), uidOf(changed.member().name()));
+            noteRemoval(changed.member());
         }
         view = view.apply(event);
         boolean moves = event instanceof MembershipEvent.MemberChanged

@@ -16,8 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The routes that a node answers by itself. */
 final class NodeRoutes {
@@ -25,9 +23,6 @@ final class NodeRoutes {
     static final int MOST_BODY_BYTES = 8_192;
 
     static final long NODE_SECONDS = 5;
-
-    private static final long STORE_SECONDS = 2;
-    private static final Logger LOG = LoggerFactory.getLogger(NodeRoutes.class);
 
     private final ManagedNode node;
     private final ConsensusReadiness consensus;
@@ -48,36 +43,14 @@ final class NodeRoutes {
         try {
             String name = query.required("name");
             query.refuseOthers();
-            keepOutOfRotation(name);
+            // The catalogue starts with its first use, and has to see this member go.
+            node.store().ifPresent(ClusterStore::services);
             return Answer.json(200, MembersJson.plain(await(node.remove(name))));
         } catch (IllegalArgumentException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             return Answer.error(409, String.valueOf(cause.getMessage()));
-        }
-    }
-
-    /** A member can also be removed while the store has no majority, so this waits only briefly. */
-    private void keepOutOfRotation(String name) throws InterruptedException {
-        MembershipView view = node.view();
-        boolean mayRemove = !name.equals(view.self())
-                && view.member(name)
-                        .filter(each -> !each.isLive() || view.isolated())
-                        .isPresent();
-        Optional<ClusterStore> store = node.store();
-        if (mayRemove && store.isPresent()) {
-            try {
-                store.get()
-                        .services()
-                        .external()
-                        .reportRemoved(name)
-                        .toCompletableFuture()
-                        .get(STORE_SECONDS, TimeUnit.SECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.warn(
-                        "the instances beside a removed member leave rotation when the store answers: member={}", name);
-            }
         }
     }
 
