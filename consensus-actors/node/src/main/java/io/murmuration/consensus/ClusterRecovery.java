@@ -5,27 +5,21 @@ import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.node.GroupLogs;
+import io.murmuration.consensus.log.DamagedLogException;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogRefusedException;
-import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.log.ReplicaIdentity;
 import io.murmuration.consensus.log.SegmentedLog;
-import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.machine.QuietTimes;
-import io.murmuration.consensus.raft.Configuration;
-import io.murmuration.consensus.raft.Entry;
-import io.murmuration.consensus.raft.EntryType;
-import io.murmuration.consensus.raft.Ready.StorageAppend;
-import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.session.SessionTable;
 import io.murmuration.consensus.store.Store;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * docs/operation/recovery.md}.
  */
 public final class ClusterRecovery {
-
-    private static final int PART_BYTES = 4 << 20;
 
     /**
      * The result of a recovery.
@@ -73,9 +65,9 @@ public final class ClusterRecovery {
     private final GroupLogs logs;
     private final NewCluster cluster;
 
-    private final @Nullable LatestBackup backup;
+    private final Sources sources;
 
-    /** The groups of which the backup has more than the directory. */
+    /** The groups of which the backup has more than any log. */
     private final Set<String> ofBackup = new TreeSet<>();
 
     /**
@@ -86,11 +78,26 @@ public final class ClusterRecovery {
     @InternalApi
     public record Continued(Recovered recovered, List<String> ofBackup) {}
 
-    private ClusterRecovery(NodeDirectory directory, NewCluster cluster, @Nullable LatestBackup backup) {
-        this.backup = backup;
+    /**
+     * What a recovery has beside the directory.
+     *
+     * @param groups the logs of other nodes
+     * @param isClaim whether the node recovers by itself. It has then found that the backup has no
+     *     more of the store, and nobody would repair a damaged log of a group
+     */
+    @InternalApi
+    public record Sources(@Nullable LatestBackup backup, FormerGroups groups, boolean isClaim) {
+
+        public static Sources none() {
+            return new Sources(null, new FormerGroups(), false);
+        }
+    }
+
+    private ClusterRecovery(NodeDirectory directory, NewCluster cluster, Sources sources) {
+        this.sources = sources;
         this.directory = directory;
         this.cluster = cluster;
-        logs = new GroupLogs(directory, LogSettings.DEFAULT);
+        logs = new GroupLogs(directory, cluster.settings());
     }
 
     /**
@@ -108,36 +115,19 @@ public final class ClusterRecovery {
     /** Recovers an open directory. None of its logs may be open. */
     public static Recovered recover(NodeDirectory directory) {
         directory.nextNote(GenerationNote.restoredAt(System.currentTimeMillis() * 1_000));
-        return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), null)
+        return new ClusterRecovery(directory, new NewCluster(directory::successorDisk), Sources.none())
                 .recover(GroupReplay::address, QuietTimes.LEAST);
     }
 
     /**
-     * Does the same for a node that runs at this address, as the cluster with this id. The log
-     * need not name the node. The directory is not closed meanwhile. Each group comes from the
-     * backup if that has more of it than its log.
+     * Does the same for a node that runs at this address. The log need not name the node. The
+     * directory is not closed meanwhile. Each group comes from the source that has most of it.
      */
     @InternalApi
     public static Continued recover(
-            NodeDirectory directory,
-            long clusterId,
-            ReplicaAddress node,
-            QuietTimes quiet,
-            @Nullable LatestBackup backup) {
-        NewCluster next = new NewCluster(clusterId, directory::successorDisk, LogSettings.DEFAULT);
-        return recover(directory, next, node, quiet, backup);
-    }
-
-    /** Does the same with the settings that {@code next} has for its logs. */
-    @InternalApi
-    public static Continued recover(
-            NodeDirectory directory,
-            NewCluster next,
-            ReplicaAddress node,
-            QuietTimes quiet,
-            @Nullable LatestBackup backup) {
+            NodeDirectory directory, NewCluster next, ReplicaAddress node, QuietTimes quiet, Sources sources) {
         return directory.whileOpen(() -> {
-            ClusterRecovery recovery = new ClusterRecovery(directory, next, backup);
+            ClusterRecovery recovery = new ClusterRecovery(directory, next, sources);
             Recovered done = recovery.recover(
                     (replay, replica) -> new ReplicaAddress(replica, node.node(), node.endpoint()), quiet);
             return new Continued(done, List.copyOf(recovery.ofBackup));
@@ -194,9 +184,10 @@ public final class ClusterRecovery {
         List<String> nodes =
                 replay.addresses().stream().map(ReplicaAddress::node).sorted().toList();
         long newestRevision = store.revision();
-        List<String> replaced = logs.replacedIn(store, former.clusterId());
+        FormerGroups groups = chooseGroups(store, former.clusterId());
+        groups.registerIn(store, replay.end(), self.replica());
         long revision = cluster.takeStore(replay, store, self, term, quiet);
-        List<String> groups = takeGroups(former.clusterId(), self, replaced);
+        groups.continueIn(cluster, self);
         return new Recovered(
                 former.clusterId(),
                 cluster.id(),
@@ -207,85 +198,31 @@ public final class ClusterRecovery {
                 Instant.ofEpochMilli(replay.wallMillis()),
                 newestRevision,
                 revision,
-                groups,
+                groups.all().stream().map(FormerGroups.Copy::name).toList(),
                 directory.replace(cluster.id(), self.replica()));
-    }
-
-    private boolean prefersBackup(String group, SegmentedLog log) {
-        return backup != null && backup.isAhead(group, log.term(log.lastIndex()), log.lastIndex());
     }
 
     /** Returns the term of the backup if the store comes from there, and else 0. */
     private long readStore(SegmentedLog log, GroupReplay replay) {
-        if (backup == null || !prefersBackup(Coordination.STORE, log)) {
+        LatestBackup backup = sources.backup();
+        if (backup == null || sources.isClaim() || !backup.isAhead(log.term(log.lastIndex()), log.lastIndex())) {
             replay.read(log, meta -> log.snapshots().open(meta).chunks());
             return 0;
         }
         ofBackup.add(Coordination.STORE);
-        backup.read((group, content) -> {
-            if (group.name().equals(Coordination.STORE)) {
-                replay.read(content, group.index(), group.term());
-            }
-        });
-        return backup.store().term();
+        backup.readStore(replay);
+        return backup.end().term();
     }
 
-    /**
-     * Creates the logs of the groups of applications, and returns their names.
-     *
-     * @param replaced those that have gone on without the log of this node
-     */
-    private List<String> takeGroups(long formerCluster, ReplicaAddress self, List<String> replaced) {
-        List<String> groups = new ArrayList<>();
-        for (String group : directory.groups()) {
-            if (!group.equals(Coordination.STORE)
-                    && !replaced.contains(group)
-                    && logs.exists(group)
-                    && copyGroup(group, formerCluster, self)) {
-                groups.add(group);
-            }
-        }
+    private FormerGroups chooseGroups(Store store, long former) {
+        FormerGroups groups = sources.groups();
+        logs.offerTo(groups, former, failure -> !(sources.isClaim() && failure instanceof DamagedLogException));
+        groups.removeIf(log -> GroupLogs.isReplaced(log, store, former));
+        LatestBackup backup = sources.backup();
         if (backup != null) {
-            backup.read((group, content) -> {
-                if (!group.name().equals(Coordination.STORE) && !groups.contains(group.name())) {
-                    SnapshotMeta meta = new SnapshotMeta(group.index(), group.term(), Configuration.EMPTY);
-                    cluster.takeGroup(group.name(), self, meta, content).close();
-                    groups.add(group.name());
-                    ofBackup.add(group.name());
-                }
-            });
+            backup.offerTo(groups);
         }
+        groups.all().stream().filter(each -> each.end().replica() == 0).forEach(each -> ofBackup.add(each.name()));
         return groups;
-    }
-
-    /**
-     * Copies the log of an application's group. Only the application can apply its entries, so they
-     * are copied as they are.
-     */
-    private boolean copyGroup(String group, long formerCluster, ReplicaAddress node) {
-        long replica = SegmentedLog.identity(directory.logDisk(group)).replicaId();
-        ReplicaAddress self = new ReplicaAddress(replica, node.node(), node.endpoint(), node.level());
-        try (SegmentedLog former = logs.open(group, new ReplicaIdentity(formerCluster, replica))) {
-            SnapshotMeta snapshot = former.snapshot();
-            if (snapshot == null || prefersBackup(group, former)) {
-                return false;
-            }
-            Chunks content = former.snapshots().open(snapshot).chunks();
-            try (SegmentedLog next = cluster.takeGroup(group, self, snapshot, content)) {
-                copy(former, next);
-            }
-            return true;
-        }
-    }
-
-    private static void copy(SegmentedLog from, SegmentedLog to) {
-        while (to.lastIndex() < from.lastIndex()) {
-            List<Entry> entries = from.entries(to.lastIndex() + 1, from.lastIndex() + 1, PART_BYTES).stream()
-                    .map(entry ->
-                            entry.type() == EntryType.CONFIGURATION ? Entry.empty(entry.term(), entry.index()) : entry)
-                    .toList();
-            to.append(new StorageAppend(null, entries, null, List.of(), true));
-            to.sync();
-        }
     }
 }

@@ -151,6 +151,11 @@ public final class ClusterRecord {
         return other == cluster ? state == State.CLOSED : formers.contains(other);
     }
 
+    /** Returns the clusters whose logs count for the next one. One that forms has taken nothing. */
+    public List<Long> clustersWithLogs() {
+        return state == State.FORMING && backup != null ? List.of(cluster, backup.cluster()) : List.of(cluster);
+    }
+
     /** Returns whether the cluster had committed more than a backup of it has. */
     boolean isAheadOf(Saved saved) {
         return term > saved.term() || index > saved.index();

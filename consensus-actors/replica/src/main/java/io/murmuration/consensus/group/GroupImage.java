@@ -4,6 +4,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.machine.Chunks;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
+import io.murmuration.consensus.raft.LogStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,8 +20,14 @@ import java.util.List;
  *   content   group   sessions   section of 1 zero   state machine   section of the entries
  *   entry     1 zero   payload
  * </pre>
+ *
+ * <p>The store is too large to be held so. If it has entries, an empty section and theirs follow
+ * its snapshot.
  */
 public final class GroupImage {
+
+    /** Only a replica that catches up has more that it has not applied. */
+    private static final long MOST_STORE_ENTRY_BYTES = 64 << 20;
 
     private final GroupSnapshot.Header header;
     private final List<byte[]> sessions;
@@ -51,26 +58,54 @@ public final class GroupImage {
      * @throws IllegalArgumentException if the content is damaged or of a newer release
      */
     public static long countEntries(Chunks content) {
-        GroupSnapshot.Reader reader = new GroupSnapshot.Reader(content);
-        long parts = 0;
-        // The entries are the fourth section after the header.
-        for (int section = 1; section <= 4; section++) {
-            if (!reader.hasMore()) {
-                return 0;
-            }
-            Chunks each = reader.section();
-            parts = 0;
-            while (each.next() != null) {
-                parts++;
-            }
+        Chunks entries = new GroupSnapshot.Reader(content).entries();
+        long count = 0;
+        while (entries.next() != null) {
+            count++;
         }
-        return parts;
+        return count;
     }
 
-    /** Appends the next entry of the log. A change of the voters becomes an empty entry. */
+    /** Returns the state of the store with the entries that follow it in a log. */
+    static FrozenGroup withEntries(FrozenGroup store, LogStore log) {
+        List<byte[]> entries = new ArrayList<>();
+        long term = store.term();
+        long next = store.index() + 1;
+        long room = MOST_STORE_ENTRY_BYTES;
+        boolean follows = next >= log.firstIndex() && next <= log.lastIndex() && log.term(next - 1) == term;
+        while (follows && next <= log.lastIndex() && room > 0) {
+            List<Entry> page = log.entries(next, log.lastIndex() + 1, room);
+            follows = !page.isEmpty();
+            for (Entry each : page) {
+                entries.add(encode(each));
+                term = each.term();
+                room -= each.sizeBytes();
+                next++;
+            }
+        }
+        if (entries.isEmpty()) {
+            return store;
+        }
+        Chunks rest = GroupSnapshot.sections(() -> null, chunks(entries));
+        return new FrozenGroup(store.group(), store.index(), term, store.version(), () -> {
+            byte[] part = store.content().next();
+            return part == null ? rest.next() : part;
+        });
+    }
+
+    /** Appends the next entry of the log. */
     public void add(Entry entry) {
+        entries.add(encode(entry));
+    }
+
+    /** A change of the voters becomes an empty entry. */
+    private static byte[] encode(Entry entry) {
         byte[] payload = entry.type() == EntryType.CONFIGURATION ? new byte[0] : entry.payload();
-        entries.add(ByteBuffer.allocate(1 + payload.length).put(1, payload).array());
+        return ByteBuffer.allocate(1 + payload.length).put(1, payload).array();
+    }
+
+    static Entry decode(byte[] entry, long index, long term) {
+        return new Entry(term, index, EntryType.NORMAL, Arrays.copyOfRange(entry, 1, entry.length));
     }
 
     /** Returns how many commands the state machine of the snapshot has applied. */
@@ -96,8 +131,7 @@ public final class GroupImage {
     public List<Entry> entries(long index, long term) {
         List<Entry> all = new ArrayList<>();
         for (byte[] each : entries) {
-            all.add(new Entry(
-                    term, index + 1 + all.size(), EntryType.NORMAL, Arrays.copyOfRange(each, 1, each.length)));
+            all.add(decode(each, index + 1 + all.size(), term));
         }
         return all;
     }

@@ -66,17 +66,18 @@ public final class GroupReplay {
     }
 
     /**
-     * Reads a snapshot that {@link GroupReplica#freeze} returned.
+     * Reads a snapshot that {@link GroupReplica#freeze} returned, and the entries after it.
      *
      * @throws IllegalArgumentException if it is damaged or of a newer release
      */
     public void read(Chunks content, long index, long term) {
-        state.restore(content, index, term);
+        readWithin(Long.MAX_VALUE, content, index, term);
     }
 
     /** Does the same, unless the state takes more heap than this. Returns whether it was read. */
     public boolean readWithin(long mostBytes, Chunks content, long index, long term) {
-        IncrementalTask<Restored> steps = state.reading(content);
+        GroupSnapshot.Reader reader = new GroupSnapshot.Reader(content);
+        IncrementalTask<Restored> steps = state.reading(reader);
         Restored restored = null;
         while (restored == null) {
             restored = steps.next(new WorkBudget(STEP_UNITS));
@@ -85,6 +86,10 @@ public final class GroupReplay {
             }
         }
         state.become(restored, index, term);
+        Chunks entries = reader.entries();
+        for (byte[] each = entries.next(); each != null; each = entries.next()) {
+            apply(GroupImage.decode(each, state.index() + 1, term));
+        }
         return true;
     }
 

@@ -819,6 +819,24 @@ public final class GroupReplica {
         return last;
     }
 
+    /**
+     * Closes a replica of the store that was not relieved, and returns its state with the entries
+     * that it has not applied. A leader may have committed them on the word of this replica.
+     *
+     * @throws IllegalStateException if there is no complete state at the moment
+     */
+    public FrozenGroup abandon() {
+        FrozenGroup applied = freeze();
+        // Founders of an older release would leave the entries out, and so get another state.
+        boolean takesEntries = failure == null && state.level() >= FeatureLevel.ARBITER;
+        close("its node stops");
+        try {
+            return takesEntries ? GroupImage.withEntries(applied, log) : applied;
+        } catch (RuntimeException unreadable) {
+            return applied;
+        }
+    }
+
     /** After a restart, the applied configuration may be older than that of another voter. */
     private boolean staysOnlyVoter() {
         List<Configuration> ahead = raft().configurationsAhead();

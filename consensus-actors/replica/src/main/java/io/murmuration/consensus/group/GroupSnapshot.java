@@ -71,7 +71,10 @@ final class GroupSnapshot {
 
     /** Returns a snapshot with these sections after the header. Another thread may read it. */
     static Chunks of(Header header, Chunks... sections) {
-        Chunks first = single(header.encode());
+        return sections(single(header.encode()), sections);
+    }
+
+    static Chunks sections(Chunks first, Chunks... sections) {
         return new Chunks() {
             private int section = -1;
 
@@ -124,6 +127,8 @@ final class GroupSnapshot {
 
         private final ChunkReader content;
         private final Header header;
+        private Chunks last = () -> null;
+        private int sections;
 
         /** @throws IllegalArgumentException if it is damaged or of a newer release */
         Reader(Chunks content) {
@@ -137,7 +142,8 @@ final class GroupSnapshot {
 
         /** Returns the parts of the next section. They must be read before the next call. */
         Chunks section() {
-            return new Chunks() {
+            sections++;
+            last = new Chunks() {
                 private boolean ended;
 
                 @Override
@@ -150,6 +156,19 @@ final class GroupSnapshot {
                     return part;
                 }
             };
+            return last;
+        }
+
+        /** Skips to the entries of a {@link GroupImage}, the fourth section after the header. */
+        Chunks entries() {
+            while (sections <= 4) {
+                last.writeTo((skipped, length) -> {});
+                if (!hasMore()) {
+                    return () -> null;
+                }
+                section();
+            }
+            return last;
         }
 
         /** Returns whether there is another section. */

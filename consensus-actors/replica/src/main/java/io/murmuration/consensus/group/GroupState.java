@@ -500,7 +500,10 @@ final class GroupState {
      * @throws IllegalArgumentException if it is damaged or of a newer release; also in each step
      */
     IncrementalTask<Restored> reading(Chunks content) {
-        GroupSnapshot.Reader reader = new GroupSnapshot.Reader(content);
+        return reading(new GroupSnapshot.Reader(content));
+    }
+
+    IncrementalTask<Restored> reading(GroupSnapshot.Reader reader) {
         checkUnderstood(reader.header().level());
         return new GroupSnapshot.Restoration(reader, machine);
     }

@@ -69,9 +69,9 @@ public interface LocalReplicas extends HandoverCore.Replicas {
     void permitted();
 
     /**
-     * Takes the state of all groups.
+     * Takes all that the groups have. They acknowledge nothing after that.
      *
-     * @param isLast whether the node is the last voter, and acknowledges nothing after that
+     * @param isLast whether the node is the last voter
      */
     void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused);
 

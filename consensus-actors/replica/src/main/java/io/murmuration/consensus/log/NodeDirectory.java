@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -361,7 +362,7 @@ public final class NodeDirectory implements AutoCloseable {
      *
      * @param why for messages
      */
-    public void setAside(String why) {
+    public synchronized void setAside(String why) {
         try {
             // Before anything moves: after a crash in between, the node must not bootstrap a
             // cluster.
@@ -452,11 +453,23 @@ public final class NodeDirectory implements AutoCloseable {
      * Such a node changes its cluster without a person, who would delete them.
      */
     @InternalApi
-    public void deleteOldAside() throws IOException {
+    public synchronized void deleteOldAside() throws IOException {
         List<String> whole =
                 asides().stream().filter(each -> place.has(each + "/" + NODE)).toList();
         for (String each : whole.subList(0, Math.max(0, whole.size() - 2))) {
             place.delete(each);
+        }
+    }
+
+    /** Passes each group, and the folder of its log, that was set aside with all other files. */
+    @InternalApi
+    public void forEachLogAside(BiConsumer<String, Disk> action) throws IOException {
+        for (String each : asides()) {
+            if (place.has(each + "/" + NODE) && place.has(each + "/" + GROUPS)) {
+                for (String group : place.namesIn(each + "/" + GROUPS)) {
+                    action.accept(group, place.folder(each + "/" + GROUPS + "/" + group));
+                }
+            }
         }
     }
 

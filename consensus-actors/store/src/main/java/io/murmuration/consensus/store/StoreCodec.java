@@ -55,6 +55,12 @@ public final class StoreCodec {
     /** The prefix of the keys in which groups of applications are parked. */
     public static final Bytes GROUP_KEYS = Bytes.of("/_groups/");
 
+    /** Before the name of a group, the claim of the replica that founds it. */
+    public static final String GROUP_FOUNDER = "founder/";
+
+    /** Before the name of a group, the claim that its founder has created its log. */
+    public static final String GROUP_BEGUN = "begun/";
+
     /** The prefixes of the keys of scheduled jobs. */
     static final List<Bytes> JOB_KEYS = List.of(JobState.ALL, JobHistory.ALL);
 

@@ -14,7 +14,9 @@ import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.api.WatchEvent;
 import io.murmuration.consensus.api.WatchSpec;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.node.ArbiterWatch;
+import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.QuietTimes;
@@ -541,7 +543,11 @@ class ArbiterTest {
             MemoryDirectory restored = serving.disk.afterCrash();
             try (NodeDirectory directory = restored.open()) {
                 ClusterRecovery.recover(
-                        directory, 77, new ReplicaAddress(1, serving.name(), "node-1:1"), QuietTimes.LEAST, null);
+                        directory,
+                        new NewCluster(77, directory::successorDisk, LogSettings.DEFAULT),
+                        new ReplicaAddress(1, serving.name(), "node-1:1"),
+                        QuietTimes.LEAST,
+                        ClusterRecovery.Sources.none());
             }
             Instance late = platform.launch(restored);
             platform.pass(A_WHILE);
@@ -585,7 +591,11 @@ class ArbiterTest {
             MemoryDirectory restored = first.disk.afterCrash();
             try (NodeDirectory directory = restored.open()) {
                 ClusterRecovery.recover(
-                        directory, 77, new ReplicaAddress(1, first.name(), "node-1:1"), QuietTimes.LEAST, null);
+                        directory,
+                        new NewCluster(77, directory::successorDisk, LogSettings.DEFAULT),
+                        new ReplicaAddress(1, first.name(), "node-1:1"),
+                        QuietTimes.LEAST,
+                        ClusterRecovery.Sources.none());
             }
             Instance empty = platform.launch(1, "").get(0);
             platform.pass(Duration.ofSeconds(20));

@@ -197,6 +197,11 @@ final class Platform implements AutoCloseable {
         }
     }
 
+    /** Lets an instance hear no other one. They still hear it. */
+    void deafen(Instance deaf) {
+        all.stream().filter(other -> !other.equals(deaf)).forEach(other -> links.cutOneWay(other.number, deaf.number));
+    }
+
     void crash(List<Instance> instances) {
         for (Instance each : List.copyOf(instances)) {
             each.process.crash();

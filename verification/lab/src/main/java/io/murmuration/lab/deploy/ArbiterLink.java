@@ -218,7 +218,7 @@ final class ArbiterLink implements ArbiterCalls {
 
     void save(long cluster, FrozenGroup store, boolean isFinal, Consumer<@Nullable StoredBackup> then) {
         Instant now = Instant.ofEpochMilli(world.wallMicros() / 1_000);
-        Backup backup = new Backup(new Backup.Head(cluster, node.pod.name, now, true, List.of()), List.of(store));
+        Backup backup = new Backup(new Backup.Head(cluster, node.pod.name, now, isFinal, List.of()), List.of(store));
         call(
                 () -> {
                     Written written = arbiter.backups.save(backup, bytes -> {});

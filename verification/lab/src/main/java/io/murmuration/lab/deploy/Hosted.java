@@ -7,6 +7,7 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.group.ReplicaFacts;
 import io.murmuration.consensus.life.LocalReplicas;
@@ -217,7 +218,7 @@ final class Hosted implements LocalReplicas {
             if (own == null) {
                 throw new IllegalStateException("this node has no replica");
             }
-            last = isLast ? own.core.seal() : own.core.freeze();
+            last = isLast ? own.core.seal() : own.core.abandon();
         } catch (IllegalStateException e) {
             node.after(0, () -> refused.accept(String.valueOf(e.getMessage())));
             return;
@@ -227,8 +228,15 @@ final class Hosted implements LocalReplicas {
             node.world.judge.sealed(node.pod, own.cluster);
             node.world.moment(node, Count.FAULTS_IN_HANDOVER);
         }
-        Frozen frozen = (isFinal, progress, saved) ->
-                Objects.requireNonNull(node.arbiter).save(own.cluster, last, isFinal, saved);
+        long index = node.pod.disk.log().lastIndex();
+        Parking.Log end = new Parking.Log(0, node.pod.disk.log().term(index), index, List.of());
+        Frozen frozen = (isFinal, progress, saved) -> Objects.requireNonNull(node.arbiter)
+                .save(own.cluster, last, isFinal, stored -> {
+                    if (stored != null && !isFinal) {
+                        node.world.judge.leftLog(own.cluster, end);
+                    }
+                    saved.accept(stored);
+                });
         // The groups of applications are collected meanwhile.
         node.after(node.random.nextLong(100 * DeployPlan.MILLI), () -> then.accept(frozen));
     }

@@ -8,6 +8,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord.Saved;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.raft.Configuration;
 import io.murmuration.consensus.raft.ReplicaSet;
@@ -94,6 +95,9 @@ final class Judge {
 
     /** For each cluster that was built: up to which revision backups then had each former one. */
     private final Map<Long, Map<Long, Long>> backedUpBefore = new HashMap<>();
+
+    /** By cluster, the most advanced log of a voter that has stopped with a backup. */
+    private final Map<Long, Parking.Log> logsLeft = new HashMap<>();
 
     private final Set<Long> recoveries = new HashSet<>();
 
@@ -301,6 +305,24 @@ final class Judge {
         backedUpBefore.putIfAbsent(id, revisions);
         if (isByPerson) {
             recoveries.add(id);
+        }
+    }
+
+    void leftLog(long id, Parking.Log end) {
+        logsLeft.merge(id, end, (known, next) -> next.isAheadOf(known) ? next : known);
+    }
+
+    Map<Long, Parking.Log> logsLeft() {
+        return Map.copyOf(logsLeft);
+    }
+
+    /** @param left what {@link #logsLeft} had before the node has read the backups */
+    static void continuesFrom(@Nullable Saved backup, @Nullable ClusterRecord former, Map<Long, Parking.Log> left) {
+        if (backup != null && former != null && backup.cluster() == former.cluster()) {
+            Parking.Log log = left.getOrDefault(former.cluster(), Parking.Log.NONE);
+            Invariant.LOG_KEPT.require(
+                    !log.isAheadOf(new Parking.Log(0, backup.term(), backup.index(), List.of())),
+                    () -> backup + " has less than " + log);
         }
     }
 

@@ -8,7 +8,7 @@ import io.murmuration.consensus.bootstrap.GenerationNote.Kind;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.GroupReplay;
-import io.murmuration.consensus.group.GroupSettings;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.FormerStore;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups.Best;
@@ -26,6 +26,7 @@ import io.murmuration.lab.raft.SnapshotContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -115,7 +116,7 @@ final class PodFiles implements NodeFiles {
                             acceptance.clusterId(),
                             acceptance.replicas(),
                             origin.startMicros(),
-                            origin.backup().isEmpty() ? null : world.arbiter.backups.completed(origin.backup()),
+                            origin.backup().isEmpty() ? null : () -> world.arbiter.backups.open(origin.backup()),
                             origin.isFinal(),
                             quiet)
                     .snapshot();
@@ -143,7 +144,9 @@ final class PodFiles implements NodeFiles {
         node.note("builds cluster " + Judge.shown(cluster) + (claim.fromReplica() ? " from its replica" : ""));
         boolean isByPerson = GenerationNote.isRestored(pod.note);
         world.judge.builds(cluster, isByPerson, claim.fromReplica());
+        Map<Long, Parking.Log> left = world.judge.logsLeft();
         Consumer<Built> built = done -> {
+            Judge.continuesFrom(done.backup(), claim.former(), left);
             pod.note = claim.note();
             node.after(node.random.nextLong(WORK_NANOS), () -> then.accept(done));
         };
@@ -206,7 +209,7 @@ final class PodFiles implements NodeFiles {
     private void continueBest(long cluster) throws IOException {
         DurableLog log = pod.disk.log();
         LatestBackup backup = world.arbiter.backups.latest(cluster()).orElse(null);
-        if (backup == null || !backup.isAhead(GroupSettings.STORE, log.term(log.lastIndex()), log.lastIndex())) {
+        if (backup == null || !backup.isAhead(log.term(log.lastIndex()), log.lastIndex())) {
             continueLog(cluster, QuietTimes.LEAST);
             return;
         }

@@ -43,6 +43,10 @@ public final class FormerStore {
         term = group.term();
     }
 
+    void register(FormerGroups groups, long founder) {
+        groups.registerIn(store, replay.end(), founder);
+    }
+
     /** Returns the store of a cluster with these voters. Call it once. */
     Continued continued(List<ReplicaAddress> voters, RevisionContinuation succession) {
         return continued(replay, store, term, voters, succession);

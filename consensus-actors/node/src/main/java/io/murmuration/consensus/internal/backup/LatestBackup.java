@@ -3,33 +3,35 @@ package io.murmuration.consensus.internal.backup;
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.GroupReplay;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogRefusedException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
- * The newest backup that a recovery can read. It may have more than any replica that is left.
+ * The most advanced backup that a recovery can read. It may have more than any replica that is
+ * left.
  *
  * @param place where it is, for people
  * @param summary of the checked file
- * @param entries how many follow the snapshot of each group of an application
+ * @param end of the log of its store
+ * @param others offers the groups of the other backups of its cluster
  */
-public record LatestBackup(String place, Source source, Backup.Summary summary, Map<String, Long> entries) {
+public record LatestBackup(
+        String place, Source source, Backup.Summary summary, Parking.Log end, Consumer<FormerGroups> others) {
 
     /** Reads and checks a backup. Returns nothing if another cluster has written it. */
     static Optional<LatestBackup> of(long cluster, String place, Source source) throws IOException {
         try {
             Backup.Summary summary = source.read((group, content) -> {});
-            if (summary.head().clusterId() != cluster) {
-                return Optional.empty();
-            }
-            Map<String, Long> entries = summary.groups().size() > 1 ? countEntries(source) : Map.of();
-            return Optional.of(new LatestBackup(place, source, summary, entries));
+            return summary.head().clusterId() == cluster
+                    ? Optional.of(new LatestBackup(place, source, summary, endOf(source, summary), groups -> {}))
+                    : Optional.empty();
         } catch (IOException e) {
             throw new IOException(
                     "the backup " + place + " may have later writes, and cannot be read (" + FileErrors.text(e)
@@ -38,51 +40,53 @@ public record LatestBackup(String place, Source source, Backup.Summary summary, 
         }
     }
 
-    private static Map<String, Long> countEntries(Source source) throws IOException {
-        Map<String, Long> entries = new TreeMap<>();
-        source.read((group, content) -> {
-            if (!group.name().equals(Coordination.STORE)) {
-                entries.put(group.name(), GroupImage.countEntries(content));
-            }
-        });
-        return entries;
-    }
-
-    /** Returns it for a recovery that takes only the groups of applications from it. */
-    public LatestBackup withoutStore() {
-        List<Backup.Group> groups = summary.groups();
-        return new LatestBackup(
-                place,
-                source,
-                new Backup.Summary(summary.head(), groups.subList(1, groups.size()), summary.bytes(), summary.sha256()),
-                entries);
-    }
-
-    /** Returns how far its store is. */
-    public Backup.Group store() {
-        return summary.groups().get(0);
-    }
-
-    /** Returns whether it has more of a group than a log with this last entry. */
-    public boolean isAhead(String group, long term, long index) {
-        long after = entries.getOrDefault(group, 0L);
-        return summary.groups().stream()
-                .filter(each -> each.name().equals(group))
-                .anyMatch(each -> each.term() != term ? each.term() > term : each.index() + after > index);
-    }
-
-    /**
-     * Passes its groups on.
-     *
-     * @throws LogRefusedException if it can no longer be read
-     */
-    public void read(BackupReader.Taker taker) {
-        try {
-            source.read(taker);
-        } catch (IOException e) {
-            throw new LogRefusedException(
-                    LogRefusedException.Reason.NO_LOG,
-                    "the backup " + place + " cannot be read: " + FileErrors.text(e));
+    /** Only a backup that is not current can have entries after the snapshot of its store. */
+    static Parking.Log endOf(Source source, Backup.Summary summary) throws IOException {
+        Backup.Group store = BackupReader.storeOf(summary);
+        long[] entries = {0};
+        if (!summary.head().current()) {
+            source.read((group, content) -> entries[0] += group.equals(store) ? GroupImage.countEntries(content) : 0);
         }
+        return new Parking.Log(0, store.term(), store.index() + entries[0], List.of());
+    }
+
+    LatestBackup with(Consumer<FormerGroups> ofOthers) {
+        return new LatestBackup(place, source, summary, end, ofOthers);
+    }
+
+    /** Returns whether it has more of the store than a log with this last entry. */
+    public boolean isAhead(long term, long index) {
+        return end.isAheadOf(new Parking.Log(0, term, index, List.of()));
+    }
+
+    /** @throws LogRefusedException if it can no longer be read */
+    public void readStore(GroupReplay replay) {
+        try {
+            source.read((group, content) -> {
+                if (group.name().equals(Coordination.STORE)) {
+                    replay.read(content, group.index(), group.term());
+                }
+            });
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** @throws LogRefusedException if it can no longer be read */
+    public void offerTo(FormerGroups groups) {
+        try {
+            if (summary.groups().size() > 1) {
+                groups.offer(source, any -> true);
+            }
+            others.accept(groups);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private LogRefusedException unreadable(IOException cause) {
+        return new LogRefusedException(
+                LogRefusedException.Reason.NO_LOG,
+                "the backup " + place + " cannot be read: " + FileErrors.text(cause));
     }
 }

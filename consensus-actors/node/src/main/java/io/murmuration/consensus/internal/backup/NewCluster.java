@@ -54,6 +54,10 @@ public final class NewCluster {
         return id;
     }
 
+    public LogSettings settings() {
+        return settings;
+    }
+
     public long drawId() {
         return RANDOM.nextLong(1, Long.MAX_VALUE);
     }

@@ -2,8 +2,6 @@ package io.murmuration.consensus.internal.backup;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.group.FrozenGroup;
-import io.murmuration.consensus.group.GroupImage;
-import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -23,45 +21,29 @@ final class Rotation {
 
     /**
      * Returns the next backup with what the previous one has more of the groups that it misses. A
-     * new cluster continues from the newest backup alone.
+     * restore reads one backup alone.
      */
     static Backup inheriting(Backup next, Source previous) {
         List<String> missing = next.head().missing();
-        List<FrozenGroup> earlier = new ArrayList<>();
-        if (!missing.isEmpty()) {
-            try (InputStream in = new BufferedInputStream(previous.open())) {
-                new BackupReader(in).read((group, content) -> {
-                    if (missing.contains(group.name())) {
-                        earlier.add(new FrozenGroup(
-                                group.name(),
-                                group.index(),
-                                group.term(),
-                                group.version(),
-                                GroupImage.chunks(GroupImage.parts(content))));
-                    }
-                });
-            } catch (IOException e) {
-                LOG.warn("the previous backup cannot give the groups that this one misses: reason={}", e.getMessage());
-                return next;
+        FormerGroups groups = new FormerGroups();
+        try {
+            if (!missing.isEmpty()) {
+                groups.offer(() -> new BufferedInputStream(previous.open()), missing::contains);
+            }
+        } catch (IOException e) {
+            LOG.warn("the previous backup cannot give the groups that this one misses: reason={}", e.getMessage());
+        }
+        for (FormerGroups.Copy earlier : groups.all()) {
+            FrozenGroup own = next.group(earlier.name());
+            if (own != null) {
+                groups.offer(FormerGroups.Copy.of(own, 0, "this backup"));
             }
         }
         Backup all = next;
-        for (FrozenGroup each : earlier) {
-            FrozenGroup own = next.group(each.group());
-            all = all.withEarlier(own == null ? each : ahead(own, each));
+        for (FormerGroups.Copy best : groups.all()) {
+            all = all.withEarlier(best.frozen());
         }
         return all;
-    }
-
-    private static FrozenGroup ahead(FrozenGroup one, FrozenGroup other) {
-        List<byte[]> ofOne = GroupImage.parts(one.content());
-        List<byte[]> ofOther = GroupImage.parts(other.content());
-        return endOf(other, ofOther).isAheadOf(endOf(one, ofOne)) ? other.with(ofOther) : one.with(ofOne);
-    }
-
-    private static Parking.Log endOf(FrozenGroup group, List<byte[]> parts) {
-        return new Parking.Log(
-                0, group.term(), group.index() + GroupImage.countEntries(GroupImage.chunks(parts)), List.of());
     }
 
     /**

@@ -19,10 +19,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +92,7 @@ public final class TransientBackups {
     }
 
     /**
-     * Returns the backup with the highest revision, after reading and checking all of it. One that
+     * Returns the backup that has most of the store, after reading and checking all of it. One that
      * is newer than the record's counts only if the record's cluster has written it, one whose
      * replica that continues, or a later one of milestone 4.
      *
@@ -118,15 +120,63 @@ public final class TransientBackups {
                 boolean isFinal = (record == null || clusters().follows(saved.cluster(), record.cluster()))
                         ? there.contains(BackupNames.mark(each.name()))
                         : record.isWhole() && saved.equals(recorded);
-                return Optional.of(new Best(
-                        saved,
-                        isFinal,
-                        summary.head().taken(),
-                        summary.bytes(),
-                        summary.head().missing()));
+                LatestBackup found = checked(each.name(), summary);
+                Map.Entry<String, LatestBackup> best =
+                        isFinal ? Map.entry(each.name(), found) : mostAdvanced(each.name(), found, there);
+                return Optional.of(describe(best.getKey(), best.getValue(), isFinal));
             }
         }
         return Optional.empty();
+    }
+
+    private static Best describe(String name, LatestBackup backup, boolean isFinal) {
+        Backup.Head head = backup.summary().head();
+        Saved saved = new Saved(
+                name, head.clusterId(), backup.end().term(), backup.end().index());
+        return new Best(saved, isFinal, head.taken(), backup.summary().bytes(), head.missing());
+    }
+
+    private LatestBackup checked(String name, Backup.Summary summary) throws IOException {
+        Source source = () -> open(name);
+        return new LatestBackup(locate(name), source, summary, LatestBackup.endOf(source, summary), groups -> {});
+    }
+
+    /** The name of a voter's last backup says what it had applied, and its log may go further. */
+    private Map.Entry<String, LatestBackup> mostAdvanced(String name, LatestBackup newest, Set<String> there) {
+        AtomicReference<Map.Entry<String, LatestBackup>> best = new AtomicReference<>(Map.entry(name, newest));
+        long revision = names.parse(name).map(Entry::revision).orElse(0L);
+        forEachSibling(name, newest.summary().head(), there, (other, head) -> {
+            if (!head.current() && other.revision() <= revision) {
+                LatestBackup found = checked(other.name(), verify(other.name()));
+                best.updateAndGet(known ->
+                        found.end().isAheadOf(known.getValue().end()) ? Map.entry(other.name(), found) : known);
+            }
+        });
+        return Objects.requireNonNull(best.get());
+    }
+
+    private interface Sibling {
+        void read(Entry backup, Backup.Head head) throws IOException;
+    }
+
+    /** Passes the other backups of the same cluster. One that an operator has brought has none. */
+    private void forEachSibling(String name, Backup.Head head, Set<String> there, Sibling action) {
+        for (Entry other : names.isImported(name) ? List.<Entry>of() : written(there)) {
+            try {
+                Backup.Head found = other.name().equals(name) ? null : headOf(other.name());
+                if (found != null && found.clusterId() == head.clusterId()) {
+                    action.read(other, found);
+                }
+            } catch (IOException e) {
+                LOG.warn("an earlier backup is left out: file={} reason={}", other.name(), FileErrors.text(e));
+            }
+        }
+    }
+
+    private Backup.Head headOf(String name) throws IOException {
+        try (InputStream in = open(name)) {
+            return new BackupReader(in).head();
+        }
     }
 
     /** Returns null for a backup that a later cluster outdates, or one that was never read back. */
@@ -202,14 +252,33 @@ public final class TransientBackups {
         }
     }
 
-    /** Returns such a backup, with what the others of its cluster have more of its groups. */
-    public Source completed(String name) throws IOException {
-        List<Source> others = written(list()).stream()
-                .map(Entry::name)
-                .filter(other -> !other.equals(name) && !names.isImported(name))
-                .<Source>map(other -> () -> stream(other))
-                .toList();
-        return CompletedBackup.of(() -> open(name), others);
+    /** Returns whether an operator has put this backup there, to get just its state. */
+    public boolean isImported(String name) {
+        return names.isImported(name);
+    }
+
+    /**
+     * Offers the groups of the other backups of the same cluster. Voters that stop in an outage
+     * write theirs at once, so none inherits from another.
+     *
+     * @param onlyMissing whether to offer only the groups that this backup misses
+     */
+    public void offerSiblings(String name, boolean onlyMissing, FormerGroups groups) throws IOException {
+        Backup.Head head = headOf(name);
+        if (!onlyMissing || !head.missing().isEmpty()) {
+            offerSiblings(name, head, onlyMissing, list(), groups);
+        }
+    }
+
+    private void offerSiblings(
+            String name, Backup.Head head, boolean onlyMissing, Set<String> there, FormerGroups groups) {
+        forEachSibling(name, head, there, (other, found) -> {
+            if (!head.missing().isEmpty() || !head.current() || !found.current()) {
+                groups.offer(
+                        () -> stream(other.name()),
+                        group -> !onlyMissing || head.missing().contains(group));
+            }
+        });
     }
 
     private InputStream stream(String name) throws IOException {
@@ -247,16 +316,18 @@ public final class TransientBackups {
                 : names.parse(backup.file()).map(Entry::taken).orElse(Instant.EPOCH);
     }
 
-    /** Returns the backup with the highest revision, if that cluster has written it. */
+    /** Returns the backup that has most of the store, if that cluster has written it. */
     public Optional<LatestBackup> latest(long cluster) throws IOException {
         Set<String> there = list();
         String name = written(there).stream().max(order(there)).map(Entry::name).orElse(null);
-        return name == null ? Optional.empty() : read(cluster, name);
-    }
-
-    /** Returns the backup with this name, if that cluster has written it. */
-    public Optional<LatestBackup> read(long cluster, String name) throws IOException {
-        return LatestBackup.of(cluster, locate(name), completed(name));
+        if (name == null) {
+            return Optional.empty();
+        }
+        return LatestBackup.of(cluster, locate(name), () -> open(name)).map(newest -> {
+            Map.Entry<String, LatestBackup> best = mostAdvanced(name, newest, there);
+            Backup.Head head = best.getValue().summary().head();
+            return best.getValue().with(groups -> offerSiblings(best.getKey(), head, false, there, groups));
+        });
     }
 
     /** Returns the time of the backup with the highest revision. */

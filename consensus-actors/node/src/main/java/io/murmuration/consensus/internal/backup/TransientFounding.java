@@ -9,8 +9,6 @@ import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
-import io.murmuration.consensus.raft.Configuration;
-import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.RevisionContinuation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,16 +65,20 @@ public record TransientFounding(
      * @throws IOException if the backup is damaged, unreadable or of a newer release
      */
     public InitialSnapshot snapshot() throws IOException {
-        return snapshot(new ArrayList<>(), Long.MAX_VALUE);
+        return snapshot(new ArrayList<>(), null, Long.MAX_VALUE);
     }
 
     /** @param others receives the names of the groups of applications */
-    private InitialSnapshot snapshot(List<String> others, long mostBytes) throws IOException {
+    private InitialSnapshot snapshot(List<String> others, @Nullable FormerGroups groups, long mostBytes)
+            throws IOException {
         FormerStore former = new FormerStore();
         if (backup != null) {
             // The checksum is at the end, and only checked bytes are decoded.
             read(backup, (group, content) -> {});
             others.addAll(load(backup, former, mostBytes));
+        }
+        if (groups != null && founders.size() == 1) {
+            former.register(groups, founders.get(0).replica());
         }
         boolean withOlder = founders.stream().anyMatch(each -> each.level() < FeatureLevel.ARBITER);
         return former.continued(
@@ -124,11 +126,16 @@ public record TransientFounding(
      */
     public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups)
             throws IOException {
-        found(directory, settings, replica, withGroups, Long.MAX_VALUE);
+        found(directory, settings, replica, withGroups ? new FormerGroups() : null, Long.MAX_VALUE);
     }
 
-    /** Does the same, and throws an {@link IOException} if the store needs more heap than this. */
-    public void found(NodeDirectory directory, LogSettings settings, long replica, boolean withGroups, long mostBytes)
+    /**
+     * Does the same, and throws an {@link IOException} if the store needs more heap than this.
+     *
+     * @param groups what there is of them beside the backup; null if another founder restores them
+     */
+    public void found(
+            NodeDirectory directory, LogSettings settings, long replica, @Nullable FormerGroups groups, long mostBytes)
             throws IOException {
         ReplicaAddress self = founders.stream()
                 .filter(each -> each.replica() == replica)
@@ -137,14 +144,12 @@ public record TransientFounding(
                         "replica " + Long.toHexString(replica) + " is none of the founders " + founders));
         NewCluster cluster = new NewCluster(clusterId, directory::logDisk, settings);
         List<String> others = new ArrayList<>();
-        cluster.takeStore(replica, snapshot(others, mostBytes));
-        if (backup != null && withGroups && !others.isEmpty()) {
-            read(backup, (group, content) -> {
-                if (!group.name().equals(Coordination.STORE)) {
-                    SnapshotMeta meta = new SnapshotMeta(group.index(), group.term(), Configuration.EMPTY);
-                    cluster.takeGroup(group.name(), self, meta, content).close();
-                }
-            });
+        cluster.takeStore(replica, snapshot(others, groups, mostBytes));
+        if (groups != null) {
+            if (backup != null && !others.isEmpty()) {
+                groups.offer(backup, any -> true);
+            }
+            groups.continueIn(cluster, self);
         }
         directory.found(clusterId, replica);
     }

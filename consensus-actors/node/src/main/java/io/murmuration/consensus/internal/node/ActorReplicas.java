@@ -193,7 +193,7 @@ record ActorReplicas(
     @Override
     public void freeze(boolean isLast, Consumer<Frozen> then, Consumer<String> refused) {
         CompletableFuture<Backup> frozen = new CompletableFuture<>();
-        hosts.on(new ReplicaHostCommand.Freeze(frozen, isLast, isLast));
+        hosts.on(new ReplicaHostCommand.Freeze(frozen, isLast, true));
         CompletionStage<Backup> result = frozen;
         result.whenComplete((last, failure) -> node.execute(() -> {
             if (last == null) {

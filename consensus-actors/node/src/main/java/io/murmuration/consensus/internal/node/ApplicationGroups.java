@@ -93,6 +93,9 @@ final class ApplicationGroups {
     /** Whether the node has taken the last state of its groups, and starts none any more. */
     private boolean ended;
 
+    /** Whether another node copies the logs, to build the next cluster. */
+    private boolean isPaused;
+
     /** Why the store has last refused a log, since a decommission has begun. */
     private @Nullable CoordinationException refusal;
 
@@ -121,7 +124,7 @@ final class ApplicationGroups {
     void run(Replicated<?, ?> replicated) {
         String name = replicated.name();
         wanted.put(name, replicated);
-        if (host.hosted(name) != null || !mayStart()) {
+        if (host.hosted(name) != null || !mayStart() || isPaused) {
             return;
         }
         if (host.isDecommissioning()) {
@@ -299,7 +302,7 @@ final class ApplicationGroups {
     }
 
     private void onOpened(Replicated<?, ?> replicated, GroupBootstrap founding, ReplicaHost.Opened opened, long term) {
-        if (!mayStart()) {
+        if (!mayStart() || isPaused) {
             opened.log().close();
             return;
         }
@@ -406,6 +409,28 @@ final class ApplicationGroups {
         return when(() -> !each.equals(host.hosted(each.name)));
     }
 
+    /** Stops the groups until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+        for (HostedReplica each : host.groupsOfApplications()) {
+            LOG.info("group pauses, as another node builds the next cluster: group={}", each.name);
+            context.stop(each.actor);
+        }
+    }
+
+    boolean isPausing() {
+        return isPaused && (hasOpenLogs() || !host.groupsOfApplications().isEmpty());
+    }
+
+    void resume() {
+        if (isPausing()) {
+            after(SOON, this::resume);
+        } else if (isPaused) {
+            isPaused = false;
+            wanted().forEach(this::run);
+        }
+    }
+
     /** Completes, in the actor, once no group is being started. After that, none is any more. */
     CompletionStage<Boolean> end() {
         ended = true;
@@ -456,7 +481,7 @@ final class ApplicationGroups {
             return stop(each).thenCompose(stopped -> read(name));
         }
         CompletableFuture<FrozenGroup> frozen = new CompletableFuture<>();
-        each.actor.tell(new RaftActor.Freeze(frozen, last));
+        each.actor.tell(new RaftActor.Freeze(frozen, last, true));
         after(ANSWER, () -> frozen.cancel(false));
         List<ReplicaSet> voters = List.of(each.configuration.voters());
         // If the application gives no snapshot, that shows only when the content is read.

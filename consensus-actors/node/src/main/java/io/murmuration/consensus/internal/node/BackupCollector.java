@@ -132,7 +132,7 @@ public final class BackupCollector {
      * @param state of the store's replica
      */
     static void begin(ReplicaHostCommand.Freeze freeze, Place place, ReplicaHost host, Supplier<Store> state) {
-        CompletionStage<Boolean> ready = freeze.last() ? host.groups.end() : CompletableFuture.completedStage(true);
+        CompletionStage<Boolean> ready = freeze.isFinal() ? host.groups.end() : CompletableFuture.completedStage(true);
         ready.thenCompose(now -> {
                     HostedReplica replica = host.hosted(Coordination.STORE);
                     if (replica == null) {
@@ -142,7 +142,7 @@ public final class BackupCollector {
                     // The actor of the replica runs this, so it reads the state that is frozen.
                     CompletionStage<Known> store =
                             frozen.thenApply(first -> Known.in(first, state.get(), place.clusterId()));
-                    replica.actor.tell(new RaftActor.Freeze(frozen, freeze.last()));
+                    replica.actor.tell(new RaftActor.Freeze(frozen, freeze.last(), freeze.isFinal()));
                     return store.thenCombine(
                             host.groups.states(freeze.last()), (known, states) -> backup(freeze, place, known, states));
                 })
@@ -220,16 +220,16 @@ public final class BackupCollector {
             if (frozen != null) {
                 groups.add(frozen);
                 missing.remove(each.group());
-                if (!each.isCurrent() && !(freeze.last() && known.hasMajority(each.group(), states))) {
+                if (!each.isCurrent() && !(freeze.isFinal() && known.hasMajority(each.group(), states))) {
                     outdated.add(each.group());
                 }
             }
         }
-        if (freeze.last() && !missing.isEmpty()) {
+        if (freeze.isFinal() && !missing.isEmpty()) {
             LOG.error("the final backup lacks groups, of which this node has no state: groups={}", missing);
         }
         boolean current = freeze.current() && outdated.isEmpty();
-        if (freeze.last() && !current) {
+        if (freeze.isFinal() && !current) {
             LOG.warn("the final backup may lack the last writes of groups that have other voters: groups={}", outdated);
         }
         // Their state stays in the backup, as it may be all that is left of them.

@@ -26,6 +26,7 @@ import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.GroupStatus;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.arbiter.Arbiters;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.Timing;
@@ -34,6 +35,7 @@ import io.murmuration.consensus.life.GoneVoters.Help;
 import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogException;
+import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.session.SessionOwner;
@@ -523,6 +525,24 @@ public final class CoordinationActor extends AbstractBehavior<CoordinationActor.
     public Callable<Optional<LatestBackup>> latestBackup(long clusterId) {
         VoterNode own = Objects.requireNonNull(voter);
         return () -> own.latestBackup(clusterId);
+    }
+
+    @Override
+    public LogSettings logSettings() {
+        return Objects.requireNonNull(voter).logs.settings();
+    }
+
+    @Override
+    public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId) {
+        return Objects.requireNonNull(voter).pauseAndReadGroups(clusterId);
+    }
+
+    @Override
+    public void resumeGroups() {
+        ReplicaHost hosts = hosts();
+        if (hosts != null) {
+            hosts.groups.resume();
+        }
     }
 
     @Override

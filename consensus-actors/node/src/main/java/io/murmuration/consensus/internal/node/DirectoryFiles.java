@@ -3,6 +3,7 @@ package io.murmuration.consensus.internal.node;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
 import io.murmuration.consensus.bootstrap.Arbitration.Claim;
+import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
@@ -10,6 +11,8 @@ import io.murmuration.consensus.life.NodeFiles;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.FeatureLevel;
+import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +88,12 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
         long replica = new SplittableRandom(node.runtime.seeds().getAsLong()).nextLong(1, Long.MAX_VALUE);
         ReplicaAddress self = new ReplicaAddress(replica, node.membership.self().name(), endpoint, FeatureLevel.NEWEST);
         long wallMicros = node.runtime.wallMicros().getAsLong();
-        node.aside(() -> storage.build(claim, self, wallMicros), then, failed);
+        ClusterRecord former = claim.former();
+        // A person has chosen what a restored cluster has.
+        boolean asksOthers = former != null && !GenerationNote.isRestored(directory.note());
+        node.recovery.fetchLogs(
+                asksOthers ? Objects.requireNonNull(former).clustersWithLogs() : List.of(),
+                groups -> node.aside(() -> storage.build(claim, self, groups, wallMicros), then, failed));
     }
 
     @Override

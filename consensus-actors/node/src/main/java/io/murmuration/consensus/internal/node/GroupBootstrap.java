@@ -26,18 +26,15 @@ public record GroupBootstrap(long founder, boolean begun) {
     /** A replica with this bootstrap joins the group, and never founds it. */
     static final GroupBootstrap JOINS = new GroupBootstrap(0, true);
 
-    private static final String FOUNDER = "founder/";
-    private static final String BEGUN = "begun/";
-
     /** Returns the founder. If there is none, this replica becomes the founder. */
     static CompletionStage<GroupBootstrap> decide(GroupClient store, String group, long self) {
-        return claim(store, FOUNDER + group, self)
+        return claim(store, StoreCodec.GROUP_FOUNDER + group, self)
                 .thenCompose(founder -> begunBy(store, group).thenApply(by -> new GroupBootstrap(founder, by != 0)));
     }
 
     /** Returns how the keys begin that name the founders. The name of the group follows. */
     static Bytes founders() {
-        return StoreCodec.claimKey(Bytes.of(FOUNDER));
+        return StoreCodec.claimKey(Bytes.of(StoreCodec.GROUP_FOUNDER));
     }
 
     static String groupOf(Bytes founderKey) {
@@ -55,7 +52,7 @@ public record GroupBootstrap(long founder, boolean begun) {
 
     /** Records that the founder's log was created. */
     static CompletionStage<Long> begun(GroupClient store, String group, long self) {
-        return claim(store, BEGUN + group, self);
+        return claim(store, StoreCodec.GROUP_BEGUN + group, self);
     }
 
     private static CompletionStage<Long> claim(GroupClient store, String name, long self) {
@@ -77,7 +74,8 @@ public record GroupBootstrap(long founder, boolean begun) {
     /** Returns the founder if its log was created; else 0. */
     private static CompletionStage<Long> begunBy(GroupClient store, String group) {
         return new Kv(store)
-                .get(StoreCodec.claimKey(Bytes.of(BEGUN + group)).utf8())
+                .get(StoreCodec.claimKey(Bytes.of(StoreCodec.GROUP_BEGUN + group))
+                        .utf8())
                 .thenApply(found -> found.map(
                                 key -> Long.parseUnsignedLong(key.value().utf8(), 16))
                         .orElse(0L));

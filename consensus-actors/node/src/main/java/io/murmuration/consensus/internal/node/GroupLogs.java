@@ -1,12 +1,17 @@
 package io.murmuration.consensus.internal.node;
 
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
 import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.log.DamagedLogException;
+import io.murmuration.consensus.log.Disk;
+import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.InitialSnapshot;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogRefusedException;
@@ -23,8 +28,10 @@ import io.murmuration.consensus.raft.EntryType;
 import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,11 +154,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
     /** Reads the closed log of an application's group. Every entry counts as committed. */
     State read(String group) {
-        if (!exists(group)) {
-            return State.none(group);
-        }
-        ReplicaIdentity identity = SegmentedLog.identity(directory.logDisk(group));
-        try (SegmentedLog log = open(group, identity)) {
+        return exists(group) ? read(group, directory.logDisk(group)) : State.none(group);
+    }
+
+    private State read(String group, Disk disk) {
+        ReplicaIdentity identity = SegmentedLog.identity(disk);
+        try (SegmentedLog log = SegmentedLog.open(disk, identity, settings, new SecureRandom())) {
             SnapshotMeta snapshot = log.snapshot();
             if (snapshot == null) {
                 return new State(group, null, endOf(log, List.of()), true);
@@ -213,11 +221,46 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
-    /** Returns the groups that have gone on without this node, as the store of a cluster says. */
-    public List<String> replacedIn(Store store, long cluster) {
-        return directory.groups().stream()
-                .filter(group -> isReplaced(group, ParkedGroup.in(store, group, cluster)))
-                .toList();
+    /** Returns whether a group has gone on without a log, as the store of a cluster says. */
+    public static boolean isReplaced(FormerGroups.Copy log, Store store, long cluster) {
+        return ParkedGroup.in(store, log.name(), cluster).replaces(log.end());
+    }
+
+    /**
+     * Offers the closed logs that this node has of the groups of a cluster, also those that it has
+     * set aside. One that cannot be read costs no other.
+     *
+     * @param isFatal whether to throw the failure of a log that is not set aside
+     */
+    public void offerTo(FormerGroups groups, long cluster, Predicate<RuntimeException> isFatal) {
+        if (directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
+            directory.groups().forEach(group -> offer(group, directory.logDisk(group), groups, cluster, isFatal));
+        }
+        try {
+            directory.forEachLogAside((group, disk) -> offer(group, disk, groups, cluster, any -> false));
+        } catch (IOException e) {
+            LOG.error("the logs that were set aside cannot be listed: reason={}", FileErrors.text(e));
+        }
+    }
+
+    private void offer(
+            String group, Disk disk, FormerGroups groups, long cluster, Predicate<RuntimeException> isFatal) {
+        try {
+            if (!group.equals(Coordination.STORE)
+                    && hasLog(disk)
+                    && SegmentedLog.identity(disk).clusterId() == cluster) {
+                State state = read(group, disk);
+                FrozenGroup frozen = state.frozen();
+                if (frozen != null) {
+                    groups.offer(FormerGroups.Copy.of(frozen, state.log().replica(), "the log of this node"));
+                }
+            }
+        } catch (RuntimeException e) {
+            if (isFatal.test(e)) {
+                throw e;
+            }
+            LOG.error("a log cannot be read for the next cluster: folder={} reason={}", disk.place(), e.getMessage());
+        }
     }
 
     /** Returns the replica whose log of a group this node has; 0 if it has none that works. */
@@ -248,11 +291,12 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
 
     /** Returns whether the log exists. A crash can leave its folder without a log. */
     public boolean exists(String group) {
-        if (!directory.groups().contains(group)) {
-            return false;
-        }
+        return directory.groups().contains(group) && hasLog(directory.logDisk(group));
+    }
+
+    private static boolean hasLog(Disk disk) {
         try {
-            SegmentedLog.identity(directory.logDisk(group));
+            SegmentedLog.identity(disk);
             return true;
         } catch (LogRefusedException e) {
             if (e.reason() == LogRefusedException.Reason.NO_LOG) {

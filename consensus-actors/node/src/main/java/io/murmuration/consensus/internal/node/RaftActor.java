@@ -156,9 +156,10 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
     /**
      * Requests the current state.
      *
-     * @param last whether the replica stops with it; see {@link GroupReplica#seal()}
+     * @param last whether the replica stops with it
+     * @param alone whether it must be the only voter for that; see {@link GroupReplica#seal()}
      */
-    record Freeze(CompletableFuture<FrozenGroup> frozen, boolean last) implements Command {}
+    record Freeze(CompletableFuture<FrozenGroup> frozen, boolean last, boolean alone) implements Command {}
 
     /** Requests {@link GroupReplica#facts}. */
     record Inspect(CompletableFuture<ReplicaFacts> facts) implements Command {}
@@ -630,7 +631,8 @@ final class RaftActor extends AbstractBehavior<RaftActor.Command> implements Gro
 
     private Behavior<Command> onFreeze(Freeze freeze) {
         try {
-            FrozenGroup frozen = freeze.last() ? replica.seal() : replica.freeze();
+            FrozenGroup frozen =
+                    !freeze.last() ? replica.freeze() : freeze.alone() ? replica.seal() : replica.abandon();
             stopped |= freeze.last();
             freeze.frozen().complete(frozen);
         } catch (IllegalStateException notNow) {

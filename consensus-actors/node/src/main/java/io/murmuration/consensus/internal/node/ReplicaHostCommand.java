@@ -57,9 +57,15 @@ public sealed interface ReplicaHostCommand extends CoordinationActor.Command
     /**
      * Requests the state of all replicas of the node, for a backup.
      *
-     * @param last whether the node is the last voter, and acknowledges nothing after it
+     * @param last whether the node acknowledges nothing after it
      */
-    record Freeze(CompletableFuture<Backup> backup, boolean current, boolean last) implements ReplicaHostCommand {}
+    record Freeze(CompletableFuture<Backup> backup, boolean current, boolean last) implements ReplicaHostCommand {
+
+        /** Returns whether the node is the last voter. */
+        boolean isFinal() {
+            return current && last;
+        }
+    }
 
     /** Requests what the replicas of the node have counted, and the connections that were lost. */
     record Observe(CompletableFuture<Figures> figures) implements ReplicaHostCommand {}

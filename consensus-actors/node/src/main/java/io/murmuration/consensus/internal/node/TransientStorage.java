@@ -2,7 +2,6 @@ package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.ClusterRecovery;
-import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.CoordinationSettings;
 import io.murmuration.consensus.bootstrap.Acceptance;
 import io.murmuration.consensus.bootstrap.Acceptance.Origin;
@@ -11,6 +10,7 @@ import io.murmuration.consensus.bootstrap.ClusterRecord;
 import io.murmuration.consensus.bootstrap.GenerationNote;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.backup.TransientBackups;
@@ -138,8 +138,8 @@ final class TransientStorage {
             accept(acceptance);
             Origin origin = Objects.requireNonNull(acceptance.origin());
             began(acceptance.clusterId(), origin.backup());
-            createLogs(
-                    acceptance, node, origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings.max(ports.quietTimes()));
+            QuietTimes quiet = origin.backup().isEmpty() ? QuietTimes.NONE : ofSettings.max(ports.quietTimes());
+            createLogs(acceptance, node, quiet, acceptance.proposer().equals(node) ? new FormerGroups() : null);
             return logOrigin(origin, best, true);
         });
     }
@@ -154,11 +154,19 @@ final class TransientStorage {
         }
     }
 
-    /** Replaces the files by those of a cluster whose only voter is this node. Logs are closed. */
-    Built build(Claim claim, ReplicaAddress self, long wallMicros) throws IOException {
+    GroupLogs logs() {
+        return new GroupLogs(directory, log);
+    }
+
+    /**
+     * Replaces the files by those of a cluster whose only voter is this node. Logs are closed.
+     *
+     * @param groups the logs of other nodes
+     */
+    Built build(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) throws IOException {
         return whileOpen(() -> claim.fromReplica() && !hasBetterBackup(claim)
-                ? fromReplica(claim, self, wallMicros)
-                : fromBackup(claim, self, wallMicros));
+                ? fromReplica(claim, self, groups, wallMicros)
+                : fromBackup(claim, self, groups, wallMicros));
     }
 
     private boolean hasBetterBackup(Claim claim) {
@@ -175,10 +183,10 @@ final class TransientStorage {
         }
     }
 
-    private Built fromReplica(Claim claim, ReplicaAddress self, long wallMicros) {
+    private Built fromReplica(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) {
         GenerationNote before = directory.note();
         LatestBackup backup = groupsOfBackup();
-        ClusterRecovery.Recovered done = recover(claim, self, backup);
+        ClusterRecovery.Recovered done = recover(claim, self, new ClusterRecovery.Sources(backup, groups, true));
         GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
         if (kind == GenerationNote.Kind.SEALED) {
             // The replica was sealed after the final backup, which alone says what is current.
@@ -196,21 +204,13 @@ final class TransientStorage {
         return new Built(null, loss, wallMicros);
     }
 
-    /** Takes each group from this node's log or from the backup, whichever has more. */
-    private ClusterRecovery.Recovered recover(Claim claim, ReplicaAddress self, @Nullable LatestBackup backup) {
+    private ClusterRecovery.Recovered recover(Claim claim, ReplicaAddress self, ClusterRecovery.Sources sources) {
         GenerationNote note = claim.note();
-        // No backup can build these logs again, so a restart must not take them for a copy.
-        directory.nextNote(new GenerationNote(
-                GenerationNote.Kind.UNCLAIMED,
-                note.place(),
-                note.store(),
-                note.generation(),
-                note.cluster(),
-                note.version()));
+        directory.nextNote(note);
         try {
             NewCluster next = new NewCluster(note.cluster(), directory::successorDisk, log);
             ClusterRecovery.Recovered done = ClusterRecovery.recover(
-                            directory, next, self, ofSettings.max(claim.quiet()), backup)
+                            directory, next, self, ofSettings.max(claim.quiet()), sources)
                     .recovered();
             deleteOldAside();
             return done;
@@ -223,19 +223,16 @@ final class TransientStorage {
     private @Nullable LatestBackup groupsOfBackup() {
         try {
             return backups != null && directory.standing() instanceof Standing.Initialised former
-                    ? backups.latest(former.clusterId())
-                            .filter(found -> found.summary().groups().size() > 1
-                                    || !found.summary().head().missing().isEmpty())
-                            .map(LatestBackup::withoutStore)
-                            .orElse(null)
+                    ? backups.latest(former.clusterId()).orElse(null)
                     : null;
         } catch (IOException e) {
-            LOG.warn("only the groups of this node continue, as no backup can be read: reason={}", e.getMessage());
+            LOG.warn("groups continue only from their logs, as no backup can be read: reason={}", e.getMessage());
             return null;
         }
     }
 
-    private Built fromBackup(Claim claim, ReplicaAddress self, long wallMicros) throws IOException {
+    private Built fromBackup(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros)
+            throws IOException {
         ClusterRecord former = claim.former();
         Optional<Best> found = usable(former);
         ClusterRecord.Saved named = former == null ? null : former.backup();
@@ -252,36 +249,30 @@ final class TransientStorage {
                 found.map(Best::name).orElse(""),
                 found.filter(Best::isFinal).isPresent());
         boolean isFirst = found.isEmpty() && claim.mayBeginEmpty();
-        if (found.isEmpty() || !recoverWithOwnGroups(claim, self, found.get())) {
-            Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
-            setAside("This node has no more than the newest backup, from which it continues");
-            accept(alone);
-            directory.note(claim.note());
-            createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()));
+        if (former != null) {
+            addOwnLogs(groups, former, found.orElse(null));
         }
+        Acceptance alone = new Acceptance(self.node(), claim.note().cluster(), List.of(self), origin);
+        setAside("This node has no more of the store than the newest backup, from which it continues");
+        accept(alone);
+        directory.note(claim.note());
+        createLogs(alone, self.node(), isFirst ? QuietTimes.NONE : ofSettings.max(claim.quiet()), groups);
         return new Built(found.map(Best::saved).orElse(null), logOrigin(origin, found, isFirst), wallMicros);
     }
 
-    /**
-     * A node that is behind a backup in the store may be ahead of it in a group. Returns false,
-     * with the files unchanged, if it has no such logs of the backup's cluster.
-     */
-    private boolean recoverWithOwnGroups(Claim claim, ReplicaAddress self, Best found) throws IOException {
-        if (found.isFinal()
-                || !(directory.standing() instanceof Standing.Initialised own)
-                || own.clusterId() != found.saved().cluster()
-                || directory.groups().stream().allMatch(Coordination.STORE::equals)) {
-            return false;
+    /** Also removes the logs that do not count beside this backup. */
+    private void addOwnLogs(FormerGroups groups, ClusterRecord former, @Nullable Best backup) {
+        for (long cluster : former.clustersWithLogs()) {
+            logs().offerTo(groups, cluster, failure -> !(failure instanceof DamagedLogException));
         }
-        LatestBackup backup = Objects.requireNonNull(backups)
-                .read(own.clusterId(), found.name())
-                .orElseThrow();
-        try {
-            recover(claim, self, backup);
-            return true;
-        } catch (DamagedLogException e) {
-            LOG.warn("only the backup continues, as a log of this node is damaged: reason={}", e.getMessage());
-            return false;
+        if (backup != null) {
+            long writer = backup.saved().cluster();
+            // An operator has brought it, or nodes of milestone 4 have written it.
+            boolean followsLogs = !backup.saved().equals(former.backup())
+                    && (Objects.requireNonNull(backups).isImported(backup.name())
+                            || (writer != former.cluster() && !former.isOver(writer)));
+            groups.removeIf(each ->
+                    followsLogs || (backup.isFinal() && !backup.missing().contains(each.name())));
         }
     }
 
@@ -311,25 +302,26 @@ final class TransientStorage {
         });
     }
 
-    private void createLogs(Acceptance acceptance, String node, QuietTimes quiet) throws IOException {
+    private void createLogs(Acceptance acceptance, String node, QuietTimes quiet, @Nullable FormerGroups groups)
+            throws IOException {
         Origin origin = Objects.requireNonNull(acceptance.origin());
         TransientBackups folder = origin.backup().isEmpty() ? null : backups;
         if (folder == null && !origin.backup().isEmpty()) {
             throw new IOException("the cluster continues from " + origin.backup() + ", but backup.dir is empty");
         }
+        if (folder != null && groups != null) {
+            // Several founders must come to one store, which then cannot learn of a further group.
+            folder.offerSiblings(
+                    origin.backup(), origin.isFinal() || acceptance.replicas().size() > 1, groups);
+        }
         new TransientFounding(
                         acceptance.clusterId(),
                         acceptance.replicas(),
                         origin.startMicros(),
-                        folder == null ? null : folder.completed(origin.backup()),
+                        folder == null ? null : () -> folder.open(origin.backup()),
                         origin.isFinal(),
                         quiet)
-                .found(
-                        directory,
-                        log,
-                        acceptance.replicaOf(node),
-                        acceptance.proposer().equals(node),
-                        mostBytes);
+                .found(directory, log, acceptance.replicaOf(node), groups, mostBytes);
     }
 
     /** Returns where the cluster comes from, if it may lack acknowledged writes; else empty. */

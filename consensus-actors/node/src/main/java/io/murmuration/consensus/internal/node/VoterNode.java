@@ -8,9 +8,11 @@ import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
 import io.murmuration.consensus.bootstrap.Fleet;
 import io.murmuration.consensus.bootstrap.FoundingMessage;
 import io.murmuration.consensus.bootstrap.NodeAdvertisement;
+import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.group.Permit;
 import io.murmuration.consensus.internal.arbiter.Arbiter;
 import io.murmuration.consensus.internal.backup.BackupFolder;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.internal.backup.TransientBackups;
 import io.murmuration.consensus.internal.client.ClientActor;
@@ -20,6 +22,7 @@ import io.murmuration.consensus.life.NodeLife;
 import io.murmuration.consensus.life.NodeProcess;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.recovery.Survey;
+import io.murmuration.consensus.transport.Aside;
 import io.murmuration.consensus.transport.Transport;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Membership;
@@ -32,6 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +47,10 @@ final class VoterNode implements NodeProcess {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationActor.class);
 
+    private static final Duration SOON = Duration.ofMillis(20);
+
     final NodeLife life;
+    final GroupLogs logs;
 
     private final CoordinationActor node;
     private final CoordinationSettings settings;
@@ -75,6 +83,7 @@ final class VoterNode implements NodeProcess {
                 directory,
                 backups,
                 StartingPorts.get(node.getContext().getSystem()));
+        logs = storage.logs();
         arbiter = place == null ? null : new ArbiterClient(node, place, Objects.requireNonNull(backups), storage);
         CoordinationSettings.Arbiter wanted = settings.arbiter();
         life = new NodeLife(
@@ -98,6 +107,29 @@ final class VoterNode implements NodeProcess {
         return wanted.dir().isEmpty()
                 ? Optional.empty()
                 : new BackupFolder(Path.of(wanted.dir()), cluster, wanted.keep()).latest();
+    }
+
+    CompletionStage<FormerGroups> pauseAndReadGroups(long cluster) {
+        if (hosts != null && directory.standing() instanceof Standing.Initialised own && own.clusterId() == cluster) {
+            hosts.groups.pause();
+        }
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        awaitPause(closed);
+        return closed.thenApplyAsync(
+                now -> directory.whileOpen(() -> {
+                    FormerGroups groups = new FormerGroups();
+                    logs.offerTo(groups, cluster, any -> false);
+                    return groups;
+                }),
+                node.getContext().getSystem().dispatchers().lookup(Aside.WORK));
+    }
+
+    private void awaitPause(CompletableFuture<Boolean> closed) {
+        if (hosts != null && hosts.groups.isPausing()) {
+            after(SOON, () -> awaitPause(closed));
+        } else {
+            closed.complete(true);
+        }
     }
 
     /** Returns null while the node changes its cluster. */

@@ -8,17 +8,22 @@ import io.murmuration.consensus.api.CoordinationException;
 import io.murmuration.consensus.api.Outcome;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.bootstrap.NodeAdvertisement;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
+import io.murmuration.consensus.internal.backup.NewCluster;
 import io.murmuration.consensus.internal.client.ClientActor;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.recovery.RecoveryAccess.Recovered;
 import io.murmuration.consensus.life.GoneVoters;
+import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
+import io.murmuration.consensus.machine.FeatureLevel;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.recovery.ClusterIdLineage;
 import io.murmuration.consensus.recovery.Participation;
@@ -72,6 +77,13 @@ public final class NodeRecovery {
         /** Returns a call that reads the newest backup of a cluster, and blocks. */
         Callable<Optional<LatestBackup>> latestBackup(long clusterId);
 
+        LogSettings logSettings();
+
+        /** Stops the groups of applications in that cluster, and reads the node's logs of them. */
+        CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId);
+
+        void resumeGroups();
+
         /**
          * Leaves the cluster without a word, and calls {@code then} when all logs are closed. If
          * that throws, the node takes no more part in consensus.
@@ -104,6 +116,7 @@ public final class NodeRecovery {
     private final Consumer<ClientActor.Command> client;
     private final Node node;
     private final Replicas replicas;
+    private final LogOffer offer;
 
     private Participation participation = new Participation();
     /** How many replicas the store had at its last change. Among many, a new one is a learner. */
@@ -141,6 +154,22 @@ public final class NodeRecovery {
         this.client = client;
         this.node = node;
         replicas = new Replicas(new GroupClient(STORE, client, Duration.ofSeconds(1), Timing.of(system)), node);
+        offer = new LogOffer(node, replicas, () -> participation.isHeld(replicas.nowNanos()));
+    }
+
+    /** Passes what the other nodes have of the groups of applications in these clusters. */
+    public void fetchLogs(List<Long> clusters, Consumer<FormerGroups> then) {
+        List<DiscoveredNode> others = nodes.stream()
+                .filter(each -> !each.name().equals(name())
+                        && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
+                        && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.ENDED)
+                .toList();
+        new LogFetch(replicas, groups -> {
+                    if (!closed) {
+                        then.accept(groups);
+                    }
+                })
+                .start(others, clusters);
     }
 
     /** Returns whether the node must leave its directory alone, until {@link Node#startOver}. */
@@ -181,6 +210,7 @@ public final class NodeRecovery {
 
     private void enter(long joined) {
         leave();
+        offer.end();
         cluster = joined;
         joinsOnly = 0;
         boolean member = node.contacts().isEmpty();
@@ -422,6 +452,8 @@ public final class NodeRecovery {
         Request request = ask.request();
         if (request instanceof Request.Recover recover) {
             node.execute(() -> answer(connection, asked(recover)));
+        } else if (request instanceof Request.CopyState copy && ask.group() == STORE) {
+            node.execute(() -> answer(connection, offer.answer(copy)));
         } else if (request instanceof Request.AsUser as && as.request() instanceof Request.Recover) {
             answer(connection, refusal(request, Reason.PERMISSION_DENIED, "only nodes may send this request"));
         } else if (founding != 0 && request instanceof Request.DescribeGroup) {
@@ -488,11 +520,13 @@ public final class NodeRecovery {
         busy = true;
         founding = next;
         Executor aside = system.dispatchers().lookup(Aside.WORK);
-        node.stopReplicas(() -> aside.execute(() -> {
+        NewCluster created = new NewCluster(next, directory::successorDisk, node.logSettings());
+        Consumer<FormerGroups> recover = groups -> {
             try {
                 LatestBackup backup = latest.call().orElse(null);
-                ClusterRecovery.Continued done =
-                        ClusterRecovery.recover(directory, next, new ReplicaAddress(1, name, endpoint), quiet, backup);
+                ClusterRecovery.Sources sources = new ClusterRecovery.Sources(backup, groups, false);
+                ClusterRecovery.Continued done = ClusterRecovery.recover(
+                        directory, created, new ReplicaAddress(1, name, endpoint), quiet, sources);
                 String taken = backup == null || done.ofBackup().isEmpty()
                         ? ""
                         : backup.place() + " (groups " + String.join(", ", done.ofBackup()) + ")";
@@ -513,7 +547,8 @@ public final class NodeRecovery {
                     }
                 });
             }
-        }));
+        };
+        node.stopReplicas(() -> fetchLogs(List.of(former), groups -> aside.execute(() -> recover.accept(groups))));
     }
 
     /** Lets the node report that it takes no part any more. */

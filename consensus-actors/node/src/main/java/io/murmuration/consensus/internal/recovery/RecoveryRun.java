@@ -86,10 +86,18 @@ final class RecoveryRun {
                 String why =
                         "a majority of the voters of cluster " + hex(former) + " answers: there is nothing to recover";
                 fail(Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why);
+            } else if (chosen != null && isFounding(replies.failures().get(chosen.endpoint()))) {
+                // Another command was faster. The node refuses again unless it makes our cluster.
+                progressNanos = replicas.nowNanos();
+                found(chosen.endpoint());
             } else if (!isRefused(replies)) {
                 then.accept(survey);
             }
         });
+    }
+
+    private static boolean isFounding(@Nullable CoordinationException ofSurvey) {
+        return ofSurvey != null && ofSurvey.reason() == Reason.CHANGE_REFUSED;
     }
 
     private void choose(Survey survey) {

@@ -7,6 +7,7 @@ import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
 import io.murmuration.consensus.group.GroupImage;
 import io.murmuration.consensus.group.GroupReplica;
+import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.arbiter.FolderArbiter;
 import io.murmuration.consensus.raft.Entry;
 import io.murmuration.consensus.raft.EntryType;
@@ -42,7 +43,7 @@ class GroupBackupsTest {
         return new Backup(
                 new Backup.Head(CLUSTER, "a", Instant.ofEpochSecond(revision), true, List.of(missing)),
                 List.of(
-                        new FrozenGroup("store", revision, 2, revision, GroupImage.chunks(List.of())),
+                        new FrozenGroup("store", revision, 2, revision, GroupReplica.initialSnapshot(List.of())),
                         new FrozenGroup("counter", 1, 2, 0, image.content())));
     }
 
@@ -54,7 +55,9 @@ class GroupBackupsTest {
                     .toList()) {
                 revisions.add(LatestBackup.of(CLUSTER, "", () -> Files.newInputStream(file))
                         .orElseThrow()
-                        .store()
+                        .summary()
+                        .groups()
+                        .get(0)
                         .version());
             }
         }
@@ -96,16 +99,20 @@ class GroupBackupsTest {
         String damaged =
                 backups.save(backup(6, 7, "counter"), bytes -> {}).saved().file();
         Files.writeString(folder.resolve(damaged), "!", StandardOpenOption.APPEND);
-        List<String> taken = new ArrayList<>();
+        FormerGroups groups = new FormerGroups();
 
-        backups.completed(newest)
-                .read((group, content) -> taken.add(group.name() + " "
-                        + (group.name().equals("store") ? group.version() : GroupImage.countEntries(content))));
+        backups.offerSiblings(newest, true, groups);
 
-        assertThat(taken).containsExactly("store 9", "counter 5");
+        assertThat(groups.all()).extracting(each -> each.end().index()).containsExactly(6L);
         LatestBackup latest = backups.latest(CLUSTER).orElseThrow();
-        assertThat(latest.store().version()).isEqualTo(9);
-        assertThat(latest.isAhead("counter", 2, 5)).isTrue();
+        assertThat(latest.end().index()).isEqualTo(9);
+        assertThat(endOfGroup(latest).index()).isEqualTo(6);
+    }
+
+    private static Parking.Log endOfGroup(LatestBackup backup) {
+        FormerGroups groups = new FormerGroups();
+        backup.offerTo(groups);
+        return groups.all().get(0).end();
     }
 
     @Test
@@ -116,9 +123,7 @@ class GroupBackupsTest {
 
             LatestBackup latest = backups.latest().orElseThrow();
 
-            assertThat(latest.isAhead("counter", 2, entries)).isTrue();
-            assertThat(latest.isAhead("counter", 2, entries + 1)).isFalse();
-            assertThat(latest.isAhead("counter", 3, 1)).isFalse();
+            assertThat(endOfGroup(latest)).isEqualTo(new Parking.Log(0, 2, entries + 1, List.of()));
         }
     }
 }

@@ -86,7 +86,7 @@ class TransientFoundingTest {
 
         assertThatIOException()
                 .isThrownBy(() ->
-                        from(() -> new ByteArrayInputStream(file)).found(directory, LogSettings.DEFAULT, 1, true, 10))
+                        from(() -> new ByteArrayInputStream(file)).found(directory, LogSettings.DEFAULT, 1, null, 10))
                 .withMessageContaining("heap");
         assertThatIOException()
                 .isThrownBy(() -> TransientFounding.tryOut(() -> new ByteArrayInputStream(file), 10))

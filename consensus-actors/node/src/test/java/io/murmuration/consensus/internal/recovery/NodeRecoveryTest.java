@@ -9,8 +9,10 @@ import io.murmuration.consensus.api.Caller;
 import io.murmuration.consensus.api.Reason;
 import io.murmuration.consensus.exchange.Request;
 import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.internal.backup.FormerGroups;
 import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.life.GoneVoters;
+import io.murmuration.consensus.log.LogSettings;
 import io.murmuration.consensus.log.NodeDirectory;
 import io.murmuration.consensus.machine.QuietTimes;
 import io.murmuration.consensus.raft.RaftMessage;
@@ -22,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +97,19 @@ class NodeRecoveryTest {
         public Callable<Optional<LatestBackup>> latestBackup(long clusterId) {
             return Optional::empty;
         }
+
+        @Override
+        public LogSettings logSettings() {
+            return LogSettings.DEFAULT;
+        }
+
+        @Override
+        public CompletionStage<FormerGroups> pauseAndReadGroups(long clusterId) {
+            return CompletableFuture.completedStage(new FormerGroups());
+        }
+
+        @Override
+        public void resumeGroups() {}
 
         @Override
         public void publish(CoordinationEvent event) {}

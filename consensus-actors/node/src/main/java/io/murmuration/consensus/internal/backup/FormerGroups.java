@@ -1,0 +1,125 @@
+package io.murmuration.consensus.internal.backup;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.api.Bytes;
+import io.murmuration.consensus.exchange.ReplicaAddress;
+import io.murmuration.consensus.group.FrozenGroup;
+import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.TransientFounding.Source;
+import io.murmuration.consensus.machine.Applied;
+import io.murmuration.consensus.machine.Chunks;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.SnapshotMeta;
+import io.murmuration.consensus.store.Store;
+import io.murmuration.consensus.store.StoreCodec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The most advanced state of each group of an application, among the logs and backups that were
+ * offered. It compares them as an election does, and each group by itself: a node that is ahead in
+ * the store may be behind in a group. Used by one thread at a time.
+ */
+public final class FormerGroups {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FormerGroups.class);
+
+    /**
+     * A state of a group.
+     *
+     * @param end its replica is 0 for the state in a backup
+     * @param parts of a {@link GroupImage}
+     * @param origin where it comes from, for people
+     */
+    public record Copy(Backup.Group group, Parking.Log end, List<byte[]> parts, String origin) {
+
+        public static Copy of(FrozenGroup state, long replica, String origin) {
+            Backup.Group group = new Backup.Group(state.group(), state.index(), state.term(), state.version());
+            return of(group, state.content(), replica, origin);
+        }
+
+        private static Copy of(Backup.Group group, Chunks content, long replica, String origin) {
+            List<byte[]> parts = GroupImage.parts(content);
+            long last = group.index() + GroupImage.countEntries(GroupImage.chunks(parts));
+            return new Copy(group, new Parking.Log(replica, group.term(), last, List.of()), parts, origin);
+        }
+
+        public String name() {
+            return group.name();
+        }
+
+        FrozenGroup frozen() {
+            return new FrozenGroup(name(), group.index(), group.term(), group.version(), GroupImage.chunks(parts));
+        }
+    }
+
+    private final Map<String, Copy> best = new TreeMap<>();
+
+    /** Returns whether a state with this end would be kept. */
+    public boolean lacks(String group, Parking.Log end) {
+        Copy known = best.get(group);
+        return known == null || end.isAheadOf(known.end());
+    }
+
+    public void offer(Copy copy) {
+        if (lacks(copy.name(), copy.end())) {
+            best.put(copy.name(), copy);
+        }
+    }
+
+    /** Offers some groups of a backup; none if it is damaged. */
+    void offer(Source backup, Predicate<String> wanted) throws IOException {
+        List<Copy> ahead = new ArrayList<>();
+        backup.read((group, content) -> {
+            if (!group.name().equals(Coordination.STORE) && wanted.test(group.name())) {
+                Copy copy = Copy.of(group, content, 0, "a backup");
+                if (lacks(copy.name(), copy.end())) {
+                    ahead.add(copy);
+                }
+            }
+        });
+        ahead.forEach(this::offer);
+    }
+
+    public void removeIf(Predicate<Copy> unwanted) {
+        best.values().removeIf(unwanted);
+    }
+
+    /** Returns the states, ordered by their groups. */
+    public List<Copy> all() {
+        return List.copyOf(best.values());
+    }
+
+    /** A store that is older than a group must learn of it, or a node would found it again. */
+    public void registerIn(Store store, Applied at, long founder) {
+        Bytes value = Bytes.of(Long.toHexString(founder));
+        for (String group : best.keySet()) {
+            for (String claim : List.of(StoreCodec.GROUP_FOUNDER, StoreCodec.GROUP_BEGUN)) {
+                store.apply(at, ByteBuffer.wrap(StoreCodec.encodeClaim(Bytes.of(claim + group), value)));
+            }
+        }
+    }
+
+    /** Creates the log of each group, with this node as its only voter. */
+    public void continueIn(NewCluster cluster, ReplicaAddress self) {
+        for (Copy each : best.values()) {
+            FrozenGroup state = each.frozen();
+            SnapshotMeta meta = new SnapshotMeta(state.index(), state.term(), Configuration.EMPTY);
+            cluster.takeGroup(each.name(), self, meta, state.content()).close();
+            LOG.info(
+                    "group continues: group={} index={} from={}",
+                    each.name(),
+                    each.end().index(),
+                    each.origin());
+        }
+    }
+}

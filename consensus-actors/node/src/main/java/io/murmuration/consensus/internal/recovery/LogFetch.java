@@ -1,0 +1,152 @@
+package io.murmuration.consensus.internal.recovery;
+
+import io.murmuration.consensus.Backup;
+import io.murmuration.consensus.bootstrap.ClusterBootstrap.DiscoveredNode;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.Parking;
+import io.murmuration.consensus.internal.backup.FormerGroups;
+import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the most advanced log of each group of an application from the other nodes, for the next
+ * cluster. It asks all of them for their {@link LogOffer}, and copies one log of each group. Only
+ * the node's actor uses it.
+ */
+final class LogFetch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
+
+    /** A node that has lost its fellow members may still take them for live. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
+    private static final Duration ANSWER = Duration.ofSeconds(15);
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /** A node whose disk hangs must not stop the recovery. */
+    private static final long READ_NANOS = Duration.ofMinutes(2).toNanos();
+
+    private static final Duration NOTICED = Duration.ofSeconds(5);
+
+    /** A log in an offer. Its copy has the parts that have arrived. */
+    private record Row(DiscoveredNode node, long offer, int firstPart, int parts, Copy copy) {}
+
+    private final Replicas replicas;
+    private final Consumer<FormerGroups> then;
+    private final long startNanos;
+    private final FormerGroups groups = new FormerGroups();
+    private final List<String> awaited = new ArrayList<>();
+
+    /** The most advanced first. */
+    private final PriorityQueue<Row> rows = new PriorityQueue<>(
+            Comparator.comparingLong((Row row) -> -row.copy().end().term())
+                    .thenComparingLong(row -> -row.copy().end().index()));
+
+    LogFetch(Replicas replicas, Consumer<FormerGroups> then) {
+        this.replicas = replicas;
+        this.then = then;
+        startNanos = replicas.nowNanos();
+    }
+
+    void start(List<DiscoveredNode> nodes, List<Long> clusters) {
+        for (DiscoveredNode node : nodes) {
+            for (long cluster : clusters) {
+                awaited.add(node.name());
+                askForOffer(node, cluster, FIRST_ANSWER);
+            }
+        }
+        replicas.after(NOTICED, () -> {
+            if (!awaited.isEmpty()) {
+                LOG.info("the next cluster waits until nodes have read the logs of their groups: nodes={}", awaited);
+            }
+        });
+        copyNext();
+    }
+
+    private void askForOffer(DiscoveredNode node, long cluster, Duration within) {
+        ask(node, cluster, 0, within, answer -> {
+            if (answer != null && answer.hasRemaining()) {
+                addRows(node, answer);
+            } else if (answer != null && replicas.nowNanos() - startNanos < READ_NANOS) {
+                replicas.after(PAUSE, () -> askForOffer(node, cluster, ANSWER));
+                return;
+            } else {
+                LOG.info("a node has given no logs of groups to the next cluster: node={}", node.name());
+            }
+            awaited.remove(node.name());
+            copyNext();
+        });
+    }
+
+    private void addRows(DiscoveredNode node, ByteBuffer in) {
+        long offer = in.getLong();
+        for (int first = 1; in.hasRemaining(); ) {
+            byte[] name = new byte[in.get()];
+            in.get(name);
+            Backup.Group group = new Backup.Group(
+                    new String(name, StandardCharsets.US_ASCII), in.getLong(), in.getLong(), in.getLong());
+            Parking.Log end = new Parking.Log(in.getLong(), group.term(), in.getLong(), List.of());
+            int parts = in.getInt();
+            Copy copy = new Copy(group, end, new ArrayList<>(), "the log of " + node.name());
+            rows.add(new Row(node, offer, first, parts, copy));
+            first += parts;
+        }
+    }
+
+    private void copyNext() {
+        if (awaited.isEmpty()) {
+            rows.removeIf(row -> !groups.lacks(row.copy().name(), row.copy().end()));
+            if (rows.isEmpty()) {
+                then.accept(groups);
+            } else {
+                copy(rows.remove());
+            }
+        }
+    }
+
+    private void copy(Row row) {
+        List<byte[]> parts = row.copy().parts();
+        if (parts.size() == row.parts()) {
+            groups.offer(row.copy());
+            copyNext();
+            return;
+        }
+        ask(row.node(), row.offer(), row.firstPart() + parts.size(), ANSWER, part -> {
+            if (part == null) {
+                LOG.warn(
+                        "a node has stopped giving the most advanced log of a group: node={} group={}",
+                        row.node().name(),
+                        row.copy().name());
+                rows.removeIf(other -> other.node().equals(row.node()));
+                copyNext();
+            } else {
+                parts.add(part.array());
+                copy(row);
+            }
+        });
+    }
+
+    /** Passes null unless the node answers. */
+    private void ask(DiscoveredNode node, long index, int part, Duration within, Consumer<@Nullable ByteBuffer> next) {
+        String endpoint = node.nodeAdvertisement().endpoint();
+        replicas.ask(
+                List.of(endpoint),
+                id -> new Request.CopyState(id, index, part),
+                within,
+                replies -> next.accept(
+                        replies.responses().get(endpoint) instanceof Response.Done done
+                                ? ByteBuffer.wrap(done.body())
+                                : null));
+    }
+}

@@ -1,0 +1,161 @@
+package io.murmuration.consensus.internal.recovery;
+
+import io.murmuration.consensus.api.Outcome;
+import io.murmuration.consensus.api.Reason;
+import io.murmuration.consensus.exchange.Request;
+import io.murmuration.consensus.exchange.Response;
+import io.murmuration.consensus.group.GroupImage;
+import io.murmuration.consensus.internal.backup.FormerGroups;
+import io.murmuration.consensus.internal.backup.FormerGroups.Copy;
+import io.murmuration.consensus.machine.ChunkReader;
+import io.murmuration.security.internal.BoundedMap;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Gives the logs of this node's groups of applications to a node that builds the next cluster,
+ * which asks with a {@link LogFetch}. The groups pause meanwhile, so that they acknowledge nothing
+ * that the copy lacks. Only the node's actor uses it.
+ *
+ * <pre>
+ *   request   CopyState for the store: the cluster and 0, or the id of the offer and a part from 1
+ *   answer    for 0: empty while the logs are read, and then 8 id and a row for each group
+ *   row       1 length, name   8 index   8 term   8 version   8 replica   8 last index   4 parts
+ * </pre>
+ */
+final class LogOffer {
+
+    private static final int PART_BYTES = 1 << 20;
+    private static final int ROW_BYTES = 1 + 5 * Long.BYTES + Integer.BYTES;
+    private static final int MOST_OFFERS = 4;
+    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final long PAUSED_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** The other node may first wait for a slow one, or copy from it. */
+    private static final long KEPT_NANOS = Duration.ofMinutes(5).toNanos();
+
+    /** @param parts the rows, and then the contents of the groups */
+    private record Offer(long id, CompletableFuture<List<byte[]>> parts) {}
+
+    private final NodeRecovery.Node node;
+    private final Replicas replicas;
+    private final BooleanSupplier isHeld;
+
+    /** By their clusters. */
+    private final Map<Long, Offer> offers = BoundedMap.firstInFirstOut(MOST_OFFERS);
+
+    private long lastId;
+    private long askedNanos;
+    private boolean isPaused;
+    private boolean isLooking;
+
+    /** @param isHeld whether a person's recovery is under way, for which no lease pauses a group */
+    LogOffer(NodeRecovery.Node node, Replicas replicas, BooleanSupplier isHeld) {
+        this.node = node;
+        this.replicas = replicas;
+        this.isHeld = isHeld;
+        lastId = replicas.nowNanos();
+    }
+
+    Response answer(Request.CopyState request) {
+        askedNanos = replicas.nowNanos();
+        Offer offer = request.offset() == 0
+                ? offerOf(request.index())
+                : offers.values().stream()
+                        .filter(each -> each.id() == request.index())
+                        .findAny()
+                        .orElse(null);
+        List<byte[]> parts = offer == null || offer.parts().isCompletedExceptionally()
+                ? List.of()
+                : offer.parts().getNow(List.of(new byte[0]));
+        return request.offset() < 0 || request.offset() >= parts.size()
+                ? new Response.Failed(request.id(), Outcome.NOT_DONE, Reason.COMPACTED, "it has no such copy", 0)
+                : new Response.Done(request.id(), 0, 0, parts.get((int) request.offset()));
+    }
+
+    private Offer offerOf(long cluster) {
+        if (!isPaused) {
+            // The groups have run since these were read.
+            offers.clear();
+            isPaused = true;
+        }
+        if (!isLooking) {
+            isLooking = true;
+            replicas.after(LOOK, this::look);
+        }
+        long id = ++lastId;
+        return offers.computeIfAbsent(
+                cluster,
+                absent -> new Offer(
+                        id,
+                        node.pauseAndReadGroups(cluster)
+                                .thenApply(groups -> encode(id, groups))
+                                .toCompletableFuture()));
+    }
+
+    /** The node has entered a cluster, and its groups run there. */
+    void end() {
+        offers.clear();
+        resume();
+    }
+
+    private void resume() {
+        if (isPaused) {
+            isPaused = false;
+            node.resumeGroups();
+        }
+    }
+
+    private void look() {
+        long idleNanos = replicas.nowNanos() - askedNanos;
+        if (idleNanos >= PAUSED_NANOS && !isHeld.getAsBoolean()) {
+            resume();
+        }
+        isLooking = isPaused || (!offers.isEmpty() && idleNanos < KEPT_NANOS);
+        if (isLooking) {
+            replicas.after(LOOK, this::look);
+        } else {
+            offers.clear();
+        }
+    }
+
+    private static List<byte[]> encode(long id, FormerGroups groups) {
+        ByteBuffer rows = ByteBuffer.allocate(Long.BYTES
+                        + groups.all().stream()
+                                .mapToInt(each -> ROW_BYTES + each.name().length())
+                                .sum())
+                .putLong(id);
+        List<byte[]> parts = new ArrayList<>();
+        parts.add(rows.array());
+        for (Copy each : groups.all()) {
+            List<byte[]> content = evenly(each.parts());
+            parts.addAll(content);
+            rows.put((byte) each.name().length())
+                    .put(each.name().getBytes(StandardCharsets.US_ASCII))
+                    .putLong(each.group().index())
+                    .putLong(each.group().term())
+                    .putLong(each.group().version())
+                    .putLong(each.end().replica())
+                    .putLong(each.end().index())
+                    .putInt(content.size());
+        }
+        return parts;
+    }
+
+    /** A snapshot is one large part, and each entry a small one. */
+    private static List<byte[]> evenly(List<byte[]> uneven) {
+        ChunkReader content = new ChunkReader(GroupImage.chunks(uneven));
+        List<byte[]> parts = new ArrayList<>();
+        for (long left = uneven.stream().mapToLong(part -> part.length).sum(); left > 0; left -= PART_BYTES) {
+            parts.add(Objects.requireNonNull(content.read((int) Math.min(left, PART_BYTES))));
+        }
+        return parts;
+    }
+}

@@ -1,0 +1,162 @@
+package io.murmuration.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.ReplicatedGroup;
+import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.log.MemoryDirectory;
+import io.murmuration.testkit.cluster.Platform.Instance;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The next cluster takes each group of an application from the log that has most of it. */
+@Tag("cluster")
+@Tag("slow")
+class RecoveredGroupsTest {
+
+    private static final Duration A_WHILE = Duration.ofSeconds(10);
+    private static final Duration RECOVERY = Duration.ofSeconds(90);
+
+    @TempDir
+    private Path folder;
+
+    private Platform withLease() {
+        return new Platform("transient = on\nexpect = 1\nbackup.every = 1 hour\n"
+                + "arbiter { wait-for-voters = 5 s, url = \"" + folder + "\" }");
+    }
+
+    private static List<Instance> threeVoters(Platform platform) {
+        platform.start(1);
+        platform.start(2);
+        platform.await("three vote", () -> platform.voters().size() == 3);
+        return List.copyOf(platform.running);
+    }
+
+    private static void write(Platform platform, Instance at, String text) {
+        platform.await(at.coordination.run(Memo.REPLICATED).apply(text));
+    }
+
+    private static String read(Platform platform, Instance at) {
+        return platform.await(at.coordination.run(Memo.REPLICATED).ask("", ReadMode.LINEARIZABLE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSurvivorThatIsBehindInTheStoreGivesItsGroup(boolean byPerson) {
+        try (Platform platform = byPerson ? new Platform("transient = on\nexpect = 1") : withLease()) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            String large = "x".repeat(700_000);
+            write(platform, spare, large);
+            platform.pass(A_WHILE);
+            write(platform, spare, large + "later");
+            platform.cutOff(List.of(spare), true);
+            platform.await(voters.get(0).coordination.kv().put("only", "on voters"));
+            platform.pass(Duration.ofSeconds(1));
+            platform.crash(voters.subList(0, 2));
+            platform.cutOff(List.of(spare), false);
+            Instance survivor = voters.get(2);
+
+            platform.pass(RECOVERY);
+            if (byPerson) {
+                platform.await(survivor.coordination.recovery().recover());
+            }
+
+            assertThat(read(platform, survivor)).isEqualTo(large + "later");
+            assertThat(platform.await(survivor.coordination.kv().get("only"))).isPresent();
+            write(platform, spare, "next");
+            assertThat(read(platform, survivor)).isEqualTo("next");
+        }
+    }
+
+    @Test
+    void aGroupGoesOnAfterARecoveryThatHasFailed() {
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            ReplicatedGroup<String, String> group = spare.coordination.run(Memo.REPLICATED);
+            platform.await(group.apply("kept"));
+            platform.pass(A_WHILE);
+            platform.crash(voters.subList(0, 2));
+            platform.pass(A_WHILE);
+            Instance survivor = voters.get(2);
+            survivor.disk.fill();
+
+            assertThatThrownBy(() ->
+                            platform.await(survivor.coordination.recovery().recover()))
+                    .hasMessageContaining("could not recover its log");
+            assertThat(platform.await(spare.coordination.stats()).replicas()).hasSize(1);
+            survivor.disk.free();
+            voters.subList(0, 2).forEach(platform::restart);
+            platform.pass(RECOVERY);
+
+            assertThat(platform.await(group.ask("", ReadMode.LINEARIZABLE))).isEqualTo("kept");
+        }
+    }
+
+    /** No backup knows of the group, so the second instance would found it again. */
+    @Test
+    void aDamagedLogOfTheStoreCostsNoGroup() {
+        try (Platform platform = withLease()) {
+            Instance first = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            write(platform, first, "kept");
+            platform.crash(List.of(first));
+            MemoryDirectory disk = first.disk.afterCrash();
+            disk.damage(Coordination.STORE);
+
+            platform.restart(first, disk);
+            platform.pass(RECOVERY);
+            Instance second = platform.start(1).get(0);
+            second.coordination.run(Memo.REPLICATED);
+            platform.pass(RECOVERY);
+
+            assertThat(read(platform, second)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void aGroupThatIsCutOffWhileItsStoreEndsContinuesFromItsLog() {
+        try (Platform platform = withLease()) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            write(platform, spare, "kept");
+            platform.cutOff(List.of(spare), true);
+            platform.pass(A_WHILE.multipliedBy(2));
+
+            platform.stop(voters);
+            platform.pass(RECOVERY);
+
+            assertThat(read(platform, spare)).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void theLastBackupOfAFollowerHasWhatItHadNotApplied() {
+        try (Platform platform = withLease()) {
+            List<Instance> voters = threeVoters(platform);
+            Instance leader = voters.get(0);
+            platform.await(leader.coordination.kv().put("first", "write"));
+            platform.pass(A_WHILE);
+
+            // To the followers, this looks like a write whose commit they have not heard of.
+            platform.deafen(leader);
+            leader.coordination.kv().put("last", "write");
+            platform.pass(Duration.ofMillis(100));
+            voters.forEach(each -> platform.cutOff(List.of(each), true));
+            platform.crash(List.of(leader));
+            platform.stop(voters.subList(1, 3));
+
+            Instance next = platform.start(1).get(0);
+            assertThat(platform.await(next.coordination.kv().get("last"))).isPresent();
+        }
+    }
+}
