@@ -104,6 +104,8 @@ public final class NodeRecovery {
         void startOver(long clusterId);
     }
 
+    static final String UNDER_WAY = " takes part in a recovery that is under way";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
     private static final int FEW_REPLICAS = 16;
 
@@ -581,8 +583,7 @@ public final class NodeRecovery {
         return refusal(
                 request,
                 Reason.CHANGE_REFUSED,
-                name() + " takes part in a recovery that is under way, or has just failed: see `murmuration raft"
-                        + " status` in ten seconds");
+                name() + UNDER_WAY + ", or has just failed: see `murmuration raft status` in ten seconds");
     }
 
     private static Response refusal(Request request, Reason reason, String why) {

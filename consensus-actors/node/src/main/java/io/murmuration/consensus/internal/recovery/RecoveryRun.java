@@ -41,6 +41,7 @@ final class RecoveryRun {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final Duration RENEWAL = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final int LOOKS_FOR_ANOTHER = 20;
 
     /** How long the chosen node may be silent, and how long the others may take to follow. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -86,18 +87,10 @@ final class RecoveryRun {
                 String why =
                         "a majority of the voters of cluster " + hex(former) + " answers: there is nothing to recover";
                 fail(Outcome.NOT_DONE, Reason.CHANGE_REFUSED, why);
-            } else if (chosen != null && isFounding(replies.failures().get(chosen.endpoint()))) {
-                // Another command was faster. The node refuses again unless it makes our cluster.
-                progressNanos = replicas.nowNanos();
-                found(chosen.endpoint());
             } else if (!isRefused(replies)) {
                 then.accept(survey);
             }
         });
-    }
-
-    private static boolean isFounding(@Nullable CoordinationException ofSurvey) {
-        return ofSurvey != null && ofSurvey.reason() == Reason.CHANGE_REFUSED;
     }
 
     private void choose(Survey survey) {
@@ -232,8 +225,20 @@ final class RecoveryRun {
         Optional<CoordinationException> refusal = replies.failures().values().stream()
                 .filter(why -> why.reason() == Reason.CHANGE_REFUSED)
                 .findFirst();
-        refusal.ifPresent(why -> refuse(String.valueOf(why.getMessage())));
+        refusal.ifPresent(why -> awaitAnother(String.valueOf(why.getMessage()), LOOKS_FOR_ANOTHER));
         return refusal.isPresent();
+    }
+
+    /** The node that another command has chosen first asks the others for their groups. */
+    private void awaitAnother(String why, int looks) {
+        if (looks > 0
+                && next == 0
+                && why.contains(NodeRecovery.UNDER_WAY)
+                && peers.get().successorOf(former) == 0) {
+            replicas.after(PAUSE, () -> awaitAnother(why, looks - 1));
+        } else {
+            refuse(why);
+        }
     }
 
     /** Ends the recovery, unless another one was faster. */
