@@ -56,6 +56,8 @@ record DeployPlan(
         REPLACED_IN_PAUSE,
         /** In the end, all replicas are lost, and newcomers join before gossip shows that. */
         JOINED_TOO_LATE,
+        /** In the end, two instances are lost, and the others stop before a recovery. */
+        STOPPED_IN_OUTAGE,
         /** Scaling leaves at most two instances. */
         SHRINKS,
         /** Messages take 80 ms while instances stop. */
@@ -187,6 +189,12 @@ record DeployPlan(
             features.add(Feature.LEASE);
         }
         return new DeployPlan(seed, 6 + (int) (seed % 3), 1, features, 40 * MILLI, 20 * MILLI, List.of());
+    }
+
+    /** Returns a run whose last replicas stop with entries that they could not apply. */
+    static DeployPlan stoppedInOutage(long seed) {
+        Set<Feature> features = EnumSet.of(Feature.ARBITER, Feature.STOPPED_IN_OUTAGE);
+        return new DeployPlan(seed, 3 + (int) (seed % 3), 3, features, 40 * MILLI, 20 * MILLI, List.of());
     }
 
     boolean has(Feature feature) {

@@ -81,6 +81,8 @@ final class Deployment extends PlannedCluster<DeployPlan> {
                 stopBesideUnheard();
             } else if (plan().has(DeployPlan.Feature.JOINED_TOO_LATE)) {
                 joinTooLate();
+            } else if (plan().has(DeployPlan.Feature.STOPPED_IN_OUTAGE)) {
+                stopInOutage();
             }
         } finally {
             tally().add(Tally.Common.EVENTS, simulation().events());
@@ -179,6 +181,17 @@ final class Deployment extends PlannedCluster<DeployPlan> {
         simulation().runUntil(nowNanos() + SECOND + random.nextLong(15 * SECOND));
         retire(old, true);
         await(this::isReady, () -> staying() + " wait for a cluster that has never answered them");
+        settle();
+    }
+
+    private void stopInOutage() {
+        List<Pod> voters =
+                new ArrayList<>(staying().stream().filter(judge::isVoter).toList());
+        voters.remove(random.nextInt(voters.size()));
+        voters.forEach(this::remove);
+        simulation().runUntil(nowNanos() + SECOND);
+        recreate(true);
+        await(this::isReady, () -> staying() + " do not continue from the last backups");
         settle();
     }
 

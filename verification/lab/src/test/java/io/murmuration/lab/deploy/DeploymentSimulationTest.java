@@ -94,6 +94,15 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void theNextClusterHasTheLogsOfReplicasThatHaveStoppedInAnOutage() {
+        for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
+            SeedRun run = DeployPlan.stoppedInOutage(seed).run(Timeline.NONE);
+
+            assertThat(run.violated()).as("seed %d: %s", seed, run.message()).isNull();
+        }
+    }
+
+    @Test
     void aStoreThatPausesForItsArbiterMovesToNewInstances() {
         for (long seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
             SeedRun run = DeployPlan.replacedInPause(seed).run(Timeline.NONE);
