@@ -9,7 +9,12 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import io.murmuration.consensus.api.CoordinationException;
+import io.murmuration.membership.member.Address;
+import io.murmuration.membership.member.Attributes;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MemberState;
+import io.murmuration.membership.member.MembershipEvent;
+import io.murmuration.membership.member.NodeId;
 import io.murmuration.services.api.Balancing;
 import io.murmuration.services.api.Check;
 import io.murmuration.services.api.Health;
@@ -18,6 +23,7 @@ import io.murmuration.services.api.ServiceInstance;
 import io.murmuration.services.api.ServiceView;
 import io.murmuration.services.examples.BillingServer;
 import io.murmuration.services.internal.ExternalInstances;
+import io.murmuration.services.internal.Members;
 import io.murmuration.testkit.cluster.Cluster;
 import io.murmuration.testkit.cluster.Node;
 import io.murmuration.testkit.junit.MurmurationTest;
@@ -27,6 +33,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -325,6 +332,25 @@ class ServicesTest {
         cluster.time().advance(Duration.ofSeconds(10));
         assertThat(found(cluster, cluster.node(2))).hasSize(1);
         assertThat(cluster.await(services.list("billing")).get(0).health()).isEqualTo(Health.WARNING);
+    }
+
+    @Test
+    void anInstanceStaysCriticalIfTheNameOfItsRemovedNodeReturnsOnAnotherHost(Cluster cluster) {
+        Members members = Members.of(cluster.node(2).membership(), true);
+        ExternalInstances external =
+                new ExternalInstances(cluster.node(2).coordination().kv(), members);
+        cluster.await(services(cluster.node(1)).registerExternal(BILLING, Health.PASSING, 0));
+        cluster.faults().crash(cluster.node(1));
+        cluster.time().advance(Duration.ofSeconds(30));
+        Member gone = cluster.await(cluster.node(3).membership().remove("node-1"));
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        Attributes elsewhere = new Attributes(1, new Address("10.9.9.9", 7355), Map.of(), gone.tags(), 1, 1);
+        Member moved = new Member(new NodeId("node-1", gone.id().uid() + 1), 0, MemberState.ALIVE, elsewhere);
+        members.onEvent(new MembershipEvent.MemberUp(members.view().version() + 1, moved));
+        cluster.time().advance(Duration.ofSeconds(10));
+
+        assertThat(cluster.await(external.list("billing")).get(0).health()).isEqualTo(Health.CRITICAL);
     }
 
     @Test

@@ -148,14 +148,14 @@ public final class ExternalInstances {
      * program may go on. Each member that has seen the removal does this until it succeeds.
      */
     private void reportRemoval(String node, boolean isFirstTry) {
-        boolean wasRemoved = members.isRemoved(node);
+        Optional<Members.Removal> removal = members.removalOf(node);
         reportAllOf(node).whenComplete((done, failure) -> {
             if (failure != null && isFirstTry) {
                 LOG.warn("the health of a member's external instances waits for the store: member={}", node);
             }
             // The copies of the catalogue on this node get the change meanwhile.
             kv.timing().again(PAUSE, () -> {
-                if (failure != null || wasRemoved != members.isRemoved(node)) {
+                if (failure != null || !removal.equals(members.removalOf(node))) {
                     reportRemoval(node, false);
                 } else {
                     members.reported(node);
@@ -165,7 +165,7 @@ public final class ExternalInstances {
     }
 
     private ServiceInstance besideItsNode(ServiceInstance known) {
-        if (members.isRemoved(known.node())) {
+        if (members.removalOf(known.node()).filter(each -> each.concerns(known)).isPresent()) {
             String reason = REMOVED.get(known.health());
             return reason == null ? known : known.with(Health.CRITICAL, reason);
         }

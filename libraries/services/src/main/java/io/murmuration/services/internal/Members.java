@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,10 +39,20 @@ public final class Members implements MembershipListener {
     private final Map<String, Long> absent = Collections.synchronizedMap(BoundedMap.firstInFirstOut(MOST_ABSENT));
 
     /**
-     * The members that were removed, each with whether the store has yet to show that. Gossip says
-     * that they have left, but they were dead before, or this node heard nobody.
+     * The removal of a member. Gossip says that it has left, but it was dead before, or this node
+     * heard nobody.
+     *
+     * @param hasMoved whether a member of its name now runs on another host
+     * @param isReported whether the store shows it
      */
-    private final Map<String, Boolean> removed = Collections.synchronizedMap(BoundedMap.firstInFirstOut(MOST_ABSENT));
+    record Removal(String host, boolean hasMoved, boolean isReported) {
+
+        boolean concerns(ServiceInstance instance) {
+            return instance.uid() == 0 && (!hasMoved || instance.address().equals(host));
+        }
+    }
+
+    private final Map<String, Removal> removed = Collections.synchronizedMap(BoundedMap.firstInFirstOut(MOST_ABSENT));
 
     private volatile @Nullable Consumer<String> onRemoval;
 
@@ -110,7 +121,9 @@ public final class Members implements MembershipListener {
         MembershipView now = view;
         return Rotation.isAlive(instance, now)
                 && !(isUnknown(instance, now) && isGivenUp(instance))
-                && !removed.getOrDefault(instance.node(), false);
+                && removalOf(instance.node())
+                        .filter(each -> !each.isReported() && each.concerns(instance))
+                        .isEmpty();
     }
 
     /** Passes the name of each member that is removed, and again when it is back. */
@@ -118,13 +131,13 @@ public final class Members implements MembershipListener {
         onRemoval = listener;
     }
 
-    boolean isRemoved(String name) {
-        return removed.containsKey(name);
+    Optional<Removal> removalOf(String name) {
+        return Optional.ofNullable(removed.get(name));
     }
 
     /** The store now says which instances of this member are out of rotation. */
     void reported(String name) {
-        removed.replace(name, false);
+        removed.computeIfPresent(name, (same, each) -> new Removal(each.host(), each.hasMoved(), true));
         listeners.forEach(Runnable::run);
     }
 
@@ -139,9 +152,16 @@ public final class Members implements MembershipListener {
                 && before != null
                 && before.id().equals(member.id())
                 && (before.state() == MemberState.DEAD || (before.isLive() && view.isolated()))) {
-            removed.put(member.name(), true);
+            removed.put(member.name(), new Removal(member.address().host(), false, false));
             listener.accept(member.name());
-        } else if (member.isLive() && removed.remove(member.name()) != null) {
+        } else if (member.isLive()
+                && (before == null || !before.isLive() || !before.id().equals(member.id()))
+                && removed.containsKey(member.name())) {
+            String host = member.address().host();
+            removed.computeIfPresent(
+                    member.name(),
+                    (name, each) ->
+                            each.host().equals(host) ? null : new Removal(each.host(), true, each.isReported()));
             listener.accept(member.name());
         }
     }
