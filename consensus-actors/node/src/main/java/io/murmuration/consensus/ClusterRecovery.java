@@ -216,13 +216,16 @@ public final class ClusterRecovery {
 
     private FormerGroups chooseGroups(Store store, long former) {
         FormerGroups groups = sources.groups();
-        logs.offerTo(groups, former, failure -> !(sources.isClaim() && failure instanceof DamagedLogException));
+        for (long each : groups.clusters().isEmpty() ? List.of(former) : groups.clusters()) {
+            logs.offerTo(groups, each, failure -> !(sources.isClaim() && failure instanceof DamagedLogException));
+        }
         groups.removeIf(log -> GroupLogs.isReplaced(log, store, former));
         LatestBackup backup = sources.backup();
         if (backup != null) {
             backup.offerTo(groups);
         }
         groups.all().stream().filter(each -> each.end().replica() == 0).forEach(each -> ofBackup.add(each.name()));
+        GroupLogs.logLost(groups, store, former);
         return groups;
     }
 }

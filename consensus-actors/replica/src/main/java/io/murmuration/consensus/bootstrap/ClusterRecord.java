@@ -151,9 +151,15 @@ public final class ClusterRecord {
         return other == cluster ? state == State.CLOSED : formers.contains(other);
     }
 
-    /** Returns the clusters whose logs count for the next one. One that forms has taken nothing. */
+    /**
+     * Returns the clusters whose logs may have more than the backup, the newest first. A node keeps
+     * the files of two former ones.
+     */
     public List<Long> clustersWithLogs() {
-        return state == State.FORMING && backup != null ? List.of(cluster, backup.cluster()) : List.of(cluster);
+        List<Long> all = new ArrayList<>(List.of(cluster));
+        all.addAll(formers.subList(0, Math.min(2, formers.size())));
+        int writer = backup == null ? -1 : all.indexOf(backup.cluster());
+        return List.copyOf(writer < 0 ? all : all.subList(0, writer + 1));
     }
 
     /** Returns whether the cluster had committed more than a backup of it has. */

@@ -3,7 +3,12 @@ package io.murmuration.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.ReadMode;
 import io.murmuration.consensus.log.MemoryDirectory;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The next cluster takes each group of an application from the log that has most of it. */
 @Tag("cluster")
@@ -74,6 +80,68 @@ class RecoveredGroupsTest {
             assertThat(platform.await(survivor.coordination.kv().get("only"))).isPresent();
             write(platform, spare, "next");
             assertThat(read(platform, survivor)).isEqualTo("next");
+        }
+    }
+
+    @Test
+    void aGroupOutlivesAClaimantThatIsLostBeforeItsFirstBackup() {
+        try (Platform platform = withLease()) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            platform.pass(A_WHILE);
+            write(platform, spare, "kept");
+            platform.cutOff(List.of(spare), true);
+            platform.await(voters.get(0).coordination.kv().put("only", "on voters"));
+            platform.pass(Duration.ofSeconds(1));
+            platform.crash(voters.subList(0, 2));
+            platform.cutOff(List.of(spare), false);
+            platform.await(
+                    "it has claimed",
+                    () -> !ArbiterTest.status(voters.get(2)).loss().isEmpty());
+
+            platform.crash(voters.subList(2, 3));
+            platform.pass(RECOVERY);
+
+            assertThat(read(platform, spare)).isEqualTo("kept");
+        }
+    }
+
+    /** A copy takes no time, so its line in the log gives the moment. */
+    @Test
+    void aRecoveryIsRefusedIfTheBestLogOfAGroupDoesNotArrive() {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.murmuration.consensus.internal.recovery.LogFetch");
+        Replicated<String, String> copied = Replicated.of("copied", Memo::new, Memo.REPLICATED.codec());
+        try (Platform platform = new Platform("transient = on\nexpect = 1")) {
+            List<Instance> voters = threeVoters(platform);
+            Instance spare = platform.start(1).get(0);
+            platform.await(spare.coordination.run(copied).apply("kept"));
+            platform.pass(A_WHILE);
+            platform.crash(voters.subList(0, 2));
+            platform.pass(A_WHILE);
+            ListAppender<ILoggingEvent> cut = new ListAppender<>() {
+                @Override
+                protected void append(ILoggingEvent line) {
+                    if (line.getFormattedMessage().startsWith("copying a log: group=copied")) {
+                        logger.detachAppender(this);
+                        platform.cutOff(List.of(spare), true);
+                    }
+                }
+            };
+            cut.start();
+            logger.addAppender(cut);
+            logger.setLevel(Level.INFO);
+            Coordination survivor = voters.get(2).coordination;
+
+            assertThatThrownBy(() -> platform.await(survivor.recovery().recover()))
+                    .hasMessageContaining("group 'copied' needs the log of " + spare.name());
+            platform.cutOff(List.of(spare), false);
+            platform.pass(RECOVERY);
+            platform.await(survivor.recovery().recover());
+
+            assertThat(platform.await(survivor.run(copied).ask("", ReadMode.LINEARIZABLE)))
+                    .isEqualTo("kept");
+        } finally {
+            logger.setLevel(null);
         }
     }
 

@@ -17,6 +17,7 @@ import io.murmuration.consensus.store.StoreCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The most advanced state of each group of an application, among the logs and backups that were
  * offered. It compares them as an election does, and each group by itself: a node that is ahead in
- * the store may be behind in a group. Used by one thread at a time.
+ * the store may be behind in a group. A state of a newer cluster comes first. Used by one thread at
+ * a time.
  */
 public final class FormerGroups {
 
@@ -40,17 +42,21 @@ public final class FormerGroups {
      * @param parts of a {@link GroupImage}
      * @param origin where it comes from, for people
      */
-    public record Copy(Backup.Group group, Parking.Log end, List<byte[]> parts, String origin) {
+    public record Copy(long cluster, Backup.Group group, Parking.Log end, List<byte[]> parts, String origin) {
 
-        public static Copy of(FrozenGroup state, long replica, String origin) {
+        public static Copy of(FrozenGroup state, long cluster, long replica, String origin) {
             Backup.Group group = new Backup.Group(state.group(), state.index(), state.term(), state.version());
-            return of(group, state.content(), replica, origin);
+            return of(group, state.content(), replica, origin).in(cluster);
         }
 
         private static Copy of(Backup.Group group, Chunks content, long replica, String origin) {
             List<byte[]> parts = GroupImage.parts(content);
             long last = group.index() + GroupImage.countEntries(GroupImage.chunks(parts));
-            return new Copy(group, new Parking.Log(replica, group.term(), last, List.of()), parts, origin);
+            return new Copy(0, group, new Parking.Log(replica, group.term(), last, List.of()), parts, origin);
+        }
+
+        private Copy in(long other) {
+            return new Copy(other, group, end, parts, origin);
         }
 
         public String name() {
@@ -64,30 +70,51 @@ public final class FormerGroups {
 
     private final Map<String, Copy> best = new TreeMap<>();
 
-    /** Returns whether a state with this end would be kept. */
-    public boolean lacks(String group, Parking.Log end) {
-        Copy known = best.get(group);
-        return known == null || end.isAheadOf(known.end());
+    private final List<Long> clusters;
+
+    /** Compares the states of all clusters alike. */
+    public FormerGroups() {
+        this(List.of());
+    }
+
+    /** Takes the clusters whose logs count, the newest first. Any other is older. */
+    public FormerGroups(List<Long> clusters) {
+        this.clusters = clusters;
+    }
+
+    public List<Long> clusters() {
+        return clusters;
+    }
+
+    /** Orders states, the most advanced first. */
+    public Comparator<Copy> order() {
+        return Comparator.comparingInt((Copy each) ->
+                        clusters.contains(each.cluster()) ? clusters.indexOf(each.cluster()) : clusters.size())
+                .thenComparingLong(each -> -each.end().term())
+                .thenComparingLong(each -> -each.end().index());
+    }
+
+    /** Returns whether this state would be kept. */
+    public boolean lacks(Copy copy) {
+        Copy known = best.get(copy.name());
+        return known == null || order().compare(copy, known) < 0;
     }
 
     public void offer(Copy copy) {
-        if (lacks(copy.name(), copy.end())) {
+        if (lacks(copy)) {
             best.put(copy.name(), copy);
         }
     }
 
     /** Offers some groups of a backup; none if it is damaged. */
     void offer(Source backup, Predicate<String> wanted) throws IOException {
-        List<Copy> ahead = new ArrayList<>();
-        backup.read((group, content) -> {
+        List<Copy> found = new ArrayList<>();
+        Backup.Summary checked = backup.read((group, content) -> {
             if (!group.name().equals(Coordination.STORE) && wanted.test(group.name())) {
-                Copy copy = Copy.of(group, content, 0, "a backup");
-                if (lacks(copy.name(), copy.end())) {
-                    ahead.add(copy);
-                }
+                found.add(Copy.of(group, content, 0, "a backup"));
             }
         });
-        ahead.forEach(this::offer);
+        found.forEach(each -> offer(each.in(checked.head().clusterId())));
     }
 
     public void removeIf(Predicate<Copy> unwanted) {

@@ -59,7 +59,7 @@ public record LatestBackup(
         return end.isAheadOf(new Parking.Log(0, term, index, List.of()));
     }
 
-    /** @throws LogRefusedException if it can no longer be read */
+    /** Reads the store, or throws a {@link LogRefusedException}. */
     public void readStore(GroupReplay replay) {
         try {
             source.read((group, content) -> {
@@ -72,7 +72,7 @@ public record LatestBackup(
         }
     }
 
-    /** @throws LogRefusedException if it can no longer be read */
+    /** Offers the groups of applications, or throws a {@link LogRefusedException}. */
     public void offerTo(FormerGroups groups) {
         try {
             if (summary.groups().size() > 1) {

@@ -164,9 +164,7 @@ public final class BackupCollector {
             FrozenGroup store, List<String> founded, Map<String, Parking> parked, Map<String, State> given) {
 
         static Known in(FrozenGroup frozen, Store store, long cluster) {
-            List<String> founded = ParkedGroup.find(store, KeyRange.prefix(GroupBootstrap.founders())).stream()
-                    .map(entry -> GroupBootstrap.groupOf(entry.key()))
-                    .toList();
+            List<String> founded = GroupLogs.foundedIn(store);
             Map<String, Parking> parked = new TreeMap<>();
             founded.forEach(group -> parked.put(group, ParkedGroup.in(store, group, cluster)));
             Map<String, State> given = new TreeMap<>();

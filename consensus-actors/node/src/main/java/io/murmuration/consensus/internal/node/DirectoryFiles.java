@@ -93,7 +93,7 @@ record DirectoryFiles(CoordinationActor node, NodeDirectory directory, Transient
         boolean asksOthers = former != null && !GenerationNote.isRestored(directory.note());
         node.recovery.fetchLogs(
                 asksOthers ? Objects.requireNonNull(former).clustersWithLogs() : List.of(),
-                groups -> node.aside(() -> storage.build(claim, self, groups, wallMicros), then, failed));
+                (groups, lacking) -> node.aside(() -> storage.build(claim, self, groups, wallMicros), then, failed));
     }
 
     @Override

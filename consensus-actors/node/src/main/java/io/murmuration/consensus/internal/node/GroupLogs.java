@@ -1,6 +1,7 @@
 package io.murmuration.consensus.internal.node;
 
 import io.murmuration.consensus.Coordination;
+import io.murmuration.consensus.api.KeyRange;
 import io.murmuration.consensus.bootstrap.Standing;
 import io.murmuration.consensus.exchange.ReplicaAddress;
 import io.murmuration.consensus.group.FrozenGroup;
@@ -30,6 +31,7 @@ import io.murmuration.consensus.raft.SnapshotMeta;
 import io.murmuration.consensus.store.Store;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -221,6 +223,22 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
         }
     }
 
+    /** Names the groups that a store knows, and of which neither it nor a recovery has a state. */
+    public static void logLost(FormerGroups groups, Store store, long cluster) {
+        List<String> lost = new ArrayList<>(foundedIn(store));
+        groups.all().forEach(each -> lost.remove(each.name()));
+        lost.removeIf(group -> ParkedGroup.in(store, group, cluster).isParked());
+        if (!lost.isEmpty()) {
+            LOG.error("groups are lost, as no log or backup of them was reached: groups={}", lost);
+        }
+    }
+
+    static List<String> foundedIn(Store store) {
+        return ParkedGroup.find(store, KeyRange.prefix(GroupBootstrap.founders())).stream()
+                .map(entry -> GroupBootstrap.groupOf(entry.key()))
+                .toList();
+    }
+
     /** Returns whether a group has gone on without a log, as the store of a cluster says. */
     public static boolean isReplaced(FormerGroups.Copy log, Store store, long cluster) {
         return ParkedGroup.in(store, log.name(), cluster).replaces(log.end());
@@ -252,7 +270,8 @@ public record GroupLogs(NodeDirectory directory, LogSettings settings) {
                 State state = read(group, disk);
                 FrozenGroup frozen = state.frozen();
                 if (frozen != null) {
-                    groups.offer(FormerGroups.Copy.of(frozen, state.log().replica(), "the log of this node"));
+                    groups.offer(
+                            FormerGroups.Copy.of(frozen, cluster, state.log().replica(), "the log of this node"));
                 }
             }
         } catch (RuntimeException e) {

@@ -185,7 +185,7 @@ final class TransientStorage {
 
     private Built fromReplica(Claim claim, ReplicaAddress self, FormerGroups groups, long wallMicros) {
         GenerationNote before = directory.note();
-        LatestBackup backup = groupsOfBackup();
+        LatestBackup backup = groupsOfBackup(claim);
         ClusterRecovery.Recovered done = recover(claim, self, new ClusterRecovery.Sources(backup, groups, true));
         GenerationNote.Kind kind = before == null ? GenerationNote.Kind.RECORDED : before.kind();
         if (kind == GenerationNote.Kind.SEALED) {
@@ -220,11 +220,16 @@ final class TransientStorage {
     }
 
     /** This node may lack a group of an application, or have an old log of it. */
-    private @Nullable LatestBackup groupsOfBackup() {
+    private @Nullable LatestBackup groupsOfBackup(Claim claim) {
+        if (backups == null || !(directory.standing() instanceof Standing.Initialised own)) {
+            return null;
+        }
+        ClusterRecord former = claim.former();
+        ClusterRecord.Saved named = former == null || claim.replica() == null ? null : former.backup();
         try {
-            return backups != null && directory.standing() instanceof Standing.Initialised former
-                    ? backups.latest(former.clusterId()).orElse(null)
-                    : null;
+            Optional<LatestBackup> found = backups.latest(own.clusterId());
+            // A young cluster has only the backup of an earlier one.
+            return (found.isPresent() || named == null ? found : backups.latest(named.cluster())).orElse(null);
         } catch (IOException e) {
             LOG.warn("groups continue only from their logs, as no backup can be read: reason={}", e.getMessage());
             return null;
@@ -262,7 +267,7 @@ final class TransientStorage {
 
     /** Also removes the logs that do not count beside this backup. */
     private void addOwnLogs(FormerGroups groups, ClusterRecord former, @Nullable Best backup) {
-        for (long cluster : former.clustersWithLogs()) {
+        for (long cluster : groups.clusters()) {
             logs().offerTo(groups, cluster, failure -> !(failure instanceof DamagedLogException));
         }
         if (backup != null) {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogFetch {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeRecovery.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LogFetch.class);
 
     /** A node that has lost its fellow members may still take them for live. */
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
@@ -43,29 +44,27 @@ final class LogFetch {
     private record Row(DiscoveredNode node, long offer, int firstPart, int parts, Copy copy) {}
 
     private final Replicas replicas;
-    private final Consumer<FormerGroups> then;
-    private final long startNanos;
-    private final FormerGroups groups = new FormerGroups();
+    private final BiConsumer<FormerGroups, String> then;
+    private final FormerGroups groups;
+    private final PriorityQueue<Row> rows;
     private final List<String> awaited = new ArrayList<>();
 
-    /** The most advanced first. */
-    private final PriorityQueue<Row> rows = new PriorityQueue<>(
-            Comparator.comparingLong((Row row) -> -row.copy().end().term())
-                    .thenComparingLong(row -> -row.copy().end().index()));
+    /** The logs whose copies have failed. */
+    private final List<Row> interrupted = new ArrayList<>();
 
-    LogFetch(Replicas replicas, Consumer<FormerGroups> then) {
+    /**
+     * @param clusters whose logs count, the newest first
+     * @param then also gets which better log was offered, and has not arrived; empty if none
+     */
+    LogFetch(Replicas replicas, List<Long> clusters, BiConsumer<FormerGroups, String> then) {
         this.replicas = replicas;
         this.then = then;
-        startNanos = replicas.nowNanos();
+        groups = new FormerGroups(clusters);
+        rows = new PriorityQueue<>(Comparator.comparing(Row::copy, groups.order()));
     }
 
-    void start(List<DiscoveredNode> nodes, List<Long> clusters) {
-        for (DiscoveredNode node : nodes) {
-            for (long cluster : clusters) {
-                awaited.add(node.name());
-                askForOffer(node, cluster, FIRST_ANSWER);
-            }
-        }
+    void start(List<DiscoveredNode> nodes) {
+        nodes.forEach(node -> askForOffers(node, FIRST_ANSWER));
         replicas.after(NOTICED, () -> {
             if (!awaited.isEmpty()) {
                 LOG.info("the next cluster waits until nodes have read the logs of their groups: nodes={}", awaited);
@@ -74,12 +73,21 @@ final class LogFetch {
         copyNext();
     }
 
-    private void askForOffer(DiscoveredNode node, long cluster, Duration within) {
+    private void askForOffers(DiscoveredNode node, Duration within) {
+        for (long cluster : groups.clusters()) {
+            awaited.add(node.name());
+            askForOffer(node, cluster, within, replicas.nowNanos());
+        }
+    }
+
+    private void askForOffer(DiscoveredNode node, long cluster, Duration within, long startNanos) {
         ask(node, cluster, 0, within, answer -> {
+            // A node that has answered before may be restarting.
+            long patienceNanos = answer != null ? READ_NANOS : within.equals(ANSWER) ? ANSWER.toNanos() : 0;
             if (answer != null && answer.hasRemaining()) {
-                addRows(node, answer);
-            } else if (answer != null && replicas.nowNanos() - startNanos < READ_NANOS) {
-                replicas.after(PAUSE, () -> askForOffer(node, cluster, ANSWER));
+                addRows(node, cluster, answer);
+            } else if (replicas.nowNanos() - startNanos < patienceNanos) {
+                replicas.after(PAUSE, () -> askForOffer(node, cluster, ANSWER, startNanos));
                 return;
             } else {
                 LOG.info("a node has given no logs of groups to the next cluster: node={}", node.name());
@@ -89,7 +97,7 @@ final class LogFetch {
         });
     }
 
-    private void addRows(DiscoveredNode node, ByteBuffer in) {
+    private void addRows(DiscoveredNode node, long cluster, ByteBuffer in) {
         long offer = in.getLong();
         for (int first = 1; in.hasRemaining(); ) {
             byte[] name = new byte[in.get()];
@@ -98,7 +106,7 @@ final class LogFetch {
                     new String(name, StandardCharsets.US_ASCII), in.getLong(), in.getLong(), in.getLong());
             Parking.Log end = new Parking.Log(in.getLong(), group.term(), in.getLong(), List.of());
             int parts = in.getInt();
-            Copy copy = new Copy(group, end, new ArrayList<>(), "the log of " + node.name());
+            Copy copy = new Copy(cluster, group, end, new ArrayList<>(), "the log of " + node.name());
             rows.add(new Row(node, offer, first, parts, copy));
             first += parts;
         }
@@ -106,11 +114,25 @@ final class LogFetch {
 
     private void copyNext() {
         if (awaited.isEmpty()) {
-            rows.removeIf(row -> !groups.lacks(row.copy().name(), row.copy().end()));
+            rows.removeIf(row -> !groups.lacks(row.copy()));
             if (rows.isEmpty()) {
-                then.accept(groups);
+                then.accept(
+                        groups,
+                        interrupted.stream()
+                                .map(Row::copy)
+                                .filter(groups::lacks)
+                                .map(each -> "group '" + each.name() + "' needs " + each.origin()
+                                        + ", which has not arrived")
+                                .findFirst()
+                                .orElse(""));
             } else {
-                copy(rows.remove());
+                Row next = rows.remove();
+                LOG.info(
+                        "copying a log: group={} node={} parts={}",
+                        next.copy().name(),
+                        next.node().name(),
+                        next.parts());
+                copy(next);
             }
         }
     }
@@ -124,17 +146,29 @@ final class LogFetch {
         }
         ask(row.node(), row.offer(), row.firstPart() + parts.size(), ANSWER, part -> {
             if (part == null) {
-                LOG.warn(
-                        "a node has stopped giving the most advanced log of a group: node={} group={}",
-                        row.node().name(),
-                        row.copy().name());
-                rows.removeIf(other -> other.node().equals(row.node()));
-                copyNext();
+                interrupt(row);
             } else {
                 parts.add(part.array());
                 copy(row);
             }
         });
+    }
+
+    /** A node that was away or has restarted gets one more try, with a new offer. */
+    private void interrupt(Row row) {
+        boolean isFirst = interrupted.stream().noneMatch(other -> other.node().equals(row.node()));
+        interrupted.add(row);
+        rows.stream().filter(other -> other.node().equals(row.node())).forEach(interrupted::add);
+        rows.removeIf(other -> other.node().equals(row.node()));
+        row.copy().parts().clear();
+        LOG.warn(
+                "a node has stopped giving its log: node={} group={}",
+                row.node().name(),
+                row.copy().name());
+        if (isFirst) {
+            askForOffers(row.node(), ANSWER);
+        }
+        copyNext();
     }
 
     /** Passes null unless the node answers. */

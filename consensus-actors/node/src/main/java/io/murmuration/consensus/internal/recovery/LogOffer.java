@@ -100,10 +100,12 @@ final class LogOffer {
                                 .toCompletableFuture()));
     }
 
-    /** The node has entered a cluster, and its groups run there. */
-    void end() {
-        offers.clear();
-        resume();
+    /** The node has entered a cluster. After a restart, that may still be the offered one. */
+    void entered(long cluster) {
+        if (!offers.containsKey(cluster)) {
+            offers.clear();
+            resume();
+        }
     }
 
     private void resume() {

@@ -34,6 +34,7 @@ import io.murmuration.consensus.wire.GroupId;
 import io.murmuration.consensus.wire.Packet;
 import io.murmuration.membership.Surroundings;
 import io.murmuration.membership.member.MembershipView;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -46,6 +47,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -159,19 +161,19 @@ public final class NodeRecovery {
         offer = new LogOffer(node, replicas, () -> participation.isHeld(replicas.nowNanos()));
     }
 
-    /** Passes what the other nodes have of the groups of applications in these clusters. */
-    public void fetchLogs(List<Long> clusters, Consumer<FormerGroups> then) {
+    /** Runs a {@link LogFetch} among the live members. */
+    public void fetchLogs(List<Long> clusters, BiConsumer<FormerGroups, String> then) {
         List<DiscoveredNode> others = nodes.stream()
                 .filter(each -> !each.name().equals(name())
                         && each.nodeAdvertisement().level() >= FeatureLevel.PARKED_GROUPS
                         && each.nodeAdvertisement().stage() != NodeAdvertisement.Stage.ENDED)
                 .toList();
-        new LogFetch(replicas, groups -> {
+        new LogFetch(replicas, clusters, (groups, lacking) -> {
                     if (!closed) {
-                        then.accept(groups);
+                        then.accept(groups, lacking);
                     }
                 })
-                .start(others, clusters);
+                .start(others);
     }
 
     /** Returns whether the node must leave its directory alone, until {@link Node#startOver}. */
@@ -212,7 +214,7 @@ public final class NodeRecovery {
 
     private void enter(long joined) {
         leave();
-        offer.end();
+        offer.entered(joined);
         cluster = joined;
         joinsOnly = 0;
         boolean member = node.contacts().isEmpty();
@@ -523,8 +525,11 @@ public final class NodeRecovery {
         founding = next;
         Executor aside = system.dispatchers().lookup(Aside.WORK);
         NewCluster created = new NewCluster(next, directory::successorDisk, node.logSettings());
-        Consumer<FormerGroups> recover = groups -> {
+        BiConsumer<FormerGroups, String> recover = (groups, lacking) -> {
             try {
+                if (!lacking.isEmpty()) {
+                    throw new IOException(lacking);
+                }
                 LatestBackup backup = latest.call().orElse(null);
                 ClusterRecovery.Sources sources = new ClusterRecovery.Sources(backup, groups, false);
                 ClusterRecovery.Continued done = ClusterRecovery.recover(
@@ -550,7 +555,8 @@ public final class NodeRecovery {
                 });
             }
         };
-        node.stopReplicas(() -> fetchLogs(List.of(former), groups -> aside.execute(() -> recover.accept(groups))));
+        node.stopReplicas(() ->
+                fetchLogs(List.of(former), (groups, lacking) -> aside.execute(() -> recover.accept(groups, lacking))));
     }
 
     /** Lets the node report that it takes no part any more. */
