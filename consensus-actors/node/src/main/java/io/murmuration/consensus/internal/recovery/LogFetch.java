@@ -84,8 +84,8 @@ final class LogFetch {
         ask(node, cluster, 0, within, answer -> {
             // A node that has answered before may be restarting.
             long patienceNanos = answer != null ? READ_NANOS : within.equals(ANSWER) ? ANSWER.toNanos() : 0;
-            if (answer != null && answer.hasRemaining()) {
-                addRows(node, cluster, answer);
+            if (answer != null && answer.length > 0) {
+                addRows(node, cluster, ByteBuffer.wrap(answer));
             } else if (replicas.nowNanos() - startNanos < patienceNanos) {
                 replicas.after(PAUSE, () -> askForOffer(node, cluster, ANSWER, startNanos));
                 return;
@@ -148,7 +148,7 @@ final class LogFetch {
             if (part == null) {
                 interrupt(row);
             } else {
-                parts.add(part.array());
+                parts.add(part);
                 copy(row);
             }
         });
@@ -172,15 +172,13 @@ final class LogFetch {
     }
 
     /** Passes null unless the node answers. */
-    private void ask(DiscoveredNode node, long index, int part, Duration within, Consumer<@Nullable ByteBuffer> next) {
+    private void ask(DiscoveredNode node, long index, int part, Duration within, Consumer<byte @Nullable []> next) {
         String endpoint = node.nodeAdvertisement().endpoint();
         replicas.ask(
                 List.of(endpoint),
                 id -> new Request.CopyState(id, index, part),
                 within,
                 replies -> next.accept(
-                        replies.responses().get(endpoint) instanceof Response.Done done
-                                ? ByteBuffer.wrap(done.body())
-                                : null));
+                        replies.responses().get(endpoint) instanceof Response.Done done ? done.body() : null));
     }
 }
