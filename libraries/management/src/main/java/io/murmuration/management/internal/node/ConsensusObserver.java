@@ -9,6 +9,7 @@ import io.murmuration.management.internal.http.ClusterStore;
 import io.murmuration.management.internal.http.Timeline;
 import io.murmuration.management.internal.http.Trends;
 import io.murmuration.membership.Membership;
+import io.murmuration.membership.member.MemberState;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.security.internal.Daemons;
 import java.time.Duration;
@@ -82,6 +83,15 @@ final class ConsensusObserver implements AutoCloseable {
     void observe(Consumer<String> stopped, Consumer<String> unreachable) {
         Reachability reachability = reachability(stopped, unreachable);
         checks = checker.scheduleWithFixedDelay(reachability::check, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+        var unused =
+                checker.scheduleWithFixedDelay(this::expectRemoval, CHECK_SECONDS, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The catalogue starts with its first use, and has to see the removal of a dead member. */
+    private void expectRemoval() {
+        if (membership.view().members().stream().anyMatch(each -> each.state() == MemberState.DEAD)) {
+            store.services();
+        }
     }
 
     /** Notes what the console shows of the past, until this is closed. */
