@@ -148,11 +148,9 @@ public final class Members implements MembershipListener {
         if (listener == null || member.name().equals(view.self())) {
             return;
         }
-        // A member that has left behind a partition has usually published something on its way.
         if (member.state() == MemberState.LEFT
                 && before != null
                 && before.id().equals(member.id())
-                && before.attributes().equals(member.attributes())
                 && (before.state() == MemberState.DEAD || (before.isLive() && view.isolated()))) {
             removed.put(member.name(), new Removal(member.address().host(), false, false));
             listener.accept(member.name());
