@@ -2,6 +2,7 @@ package io.murmuration.agent.cli;
 
 import io.murmuration.consensus.Backup;
 import io.murmuration.consensus.Backup.Summary;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogException;
 import io.murmuration.consensus.log.LogRefusedException;
@@ -43,9 +44,7 @@ final class BackupCommand implements Runnable {
     }
 
     private static Summary verify(Path file) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
-            return Backup.verify(in);
-        }
+        return LatestBackup.describe(() -> new BufferedInputStream(Files.newInputStream(file), 1 << 16));
     }
 
     /** Saves a backup. */

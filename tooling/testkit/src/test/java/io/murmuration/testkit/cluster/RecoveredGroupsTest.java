@@ -11,11 +11,15 @@ import io.murmuration.consensus.Coordination;
 import io.murmuration.consensus.Replicated;
 import io.murmuration.consensus.ReplicatedGroup;
 import io.murmuration.consensus.api.ReadMode;
+import io.murmuration.consensus.internal.backup.LatestBackup;
 import io.murmuration.consensus.log.MemoryDirectory;
 import io.murmuration.testkit.cluster.Platform.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -208,7 +212,7 @@ class RecoveredGroupsTest {
     }
 
     @Test
-    void theLastBackupOfAFollowerHasWhatItHadNotApplied() {
+    void theLastBackupOfAFollowerHasWhatItHadNotApplied() throws IOException {
         try (Platform platform = withLease()) {
             List<Instance> voters = threeVoters(platform);
             Instance leader = voters.get(0);
@@ -222,6 +226,16 @@ class RecoveredGroupsTest {
             voters.forEach(each -> platform.cutOff(List.of(each), true));
             platform.crash(List.of(leader));
             platform.stop(voters.subList(1, 3));
+            try (Stream<Path> files = Files.list(folder)) {
+                Path last = files.filter(each -> each.toString().endsWith(".backup"))
+                        .max(Path::compareTo)
+                        .orElseThrow();
+                long shown = LatestBackup.describe(() -> Files.newInputStream(last))
+                        .groups()
+                        .get(0)
+                        .index();
+                assertThat(shown).isGreaterThan(Long.parseLong(last.toString().replaceAll(".*[.]i|[.]backup", "")));
+            }
 
             Instance next = platform.start(1).get(0);
             assertThat(platform.await(next.coordination.kv().get("last"))).isPresent();

@@ -9,6 +9,7 @@ import io.murmuration.consensus.internal.backup.TransientFounding.Source;
 import io.murmuration.consensus.log.FileErrors;
 import io.murmuration.consensus.log.LogRefusedException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,6 +39,19 @@ public record LatestBackup(
                             + "): move it away to recover without it",
                     e);
         }
+    }
+
+    /** Checks a backup, and gives its store the index of the last entry, as people compare that. */
+    public static Backup.Summary describe(Source source) throws IOException {
+        Backup.Summary summary = source.read((group, content) -> {});
+        List<Backup.Group> groups = new ArrayList<>();
+        for (Backup.Group each : summary.groups()) {
+            long last = each.name().equals(Coordination.STORE)
+                    ? endOf(source, summary).index()
+                    : each.index();
+            groups.add(new Backup.Group(each.name(), last, each.term(), each.version()));
+        }
+        return new Backup.Summary(summary.head(), groups, summary.bytes(), summary.sha256());
     }
 
     /** Only a backup that is not current can have entries after the snapshot of its store. */

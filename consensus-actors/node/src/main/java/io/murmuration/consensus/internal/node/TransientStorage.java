@@ -272,9 +272,10 @@ final class TransientStorage {
         }
         if (backup != null) {
             long writer = backup.saved().cluster();
-            // An operator has brought it, or nodes of milestone 4 have written it.
+            // An operator has brought or chosen it, or nodes of milestone 4 have written it.
             boolean followsLogs = !backup.saved().equals(former.backup())
-                    && (Objects.requireNonNull(backups).isImported(backup.name())
+                    && (former.state() == ClusterRecord.State.CLOSED
+                            || Objects.requireNonNull(backups).isImported(backup.name())
                             || (writer != former.cluster() && !former.isOver(writer)));
             groups.removeIf(each ->
                     followsLogs || (backup.isFinal() && !backup.missing().contains(each.name())));
