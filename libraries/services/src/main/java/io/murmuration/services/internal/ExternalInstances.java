@@ -142,6 +142,11 @@ public final class ExternalInstances {
         return change(service, id, before -> before.map(known -> known.with(health, reason)), OptionalLong.empty());
     }
 
+    /** This node has removed a member. */
+    public void removed(Member member) {
+        members.removed(member);
+    }
+
     /**
      * Makes the instances critical that stay without a lease on the machine of a removed member, or
      * undoes that if it is back. To later members it looks like one that has left, beside which a

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -141,6 +142,11 @@ public final class Members implements MembershipListener {
         listeners.forEach(Runnable::run);
     }
 
+    void removed(Member member) {
+        removed.put(member.name(), new Removal(member.address().host(), false, false));
+        Objects.requireNonNull(onRemoval).accept(member.name());
+    }
+
     /** Called before the view has the change. */
     private void noteRemoval(Member member) {
         Consumer<String> listener = onRemoval;
@@ -152,8 +158,7 @@ public final class Members implements MembershipListener {
                 && before != null
                 && before.id().equals(member.id())
                 && (before.state() == MemberState.DEAD || (before.isLive() && view.isolated()))) {
-            removed.put(member.name(), new Removal(member.address().host(), false, false));
-            listener.accept(member.name());
+            removed(member);
         } else if (member.isLive()
                 && (before == null || !before.isLive() || !before.id().equals(member.id()))
                 && removed.containsKey(member.name())) {

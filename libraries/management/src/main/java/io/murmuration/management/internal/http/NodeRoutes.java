@@ -3,6 +3,7 @@ package io.murmuration.management.internal.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmuration.membership.member.Member;
 import io.murmuration.membership.member.MembershipView;
 import io.murmuration.membership.member.Tags;
 import java.io.IOException;
@@ -43,9 +44,10 @@ final class NodeRoutes {
         try {
             String name = query.required("name");
             query.refuseOthers();
-            // The catalogue starts with its first use, and has to see this member go.
-            node.store().ifPresent(ClusterStore::services);
-            return Answer.json(200, MembersJson.plain(await(node.remove(name))));
+            Member gone = await(node.remove(name));
+            // No event shows the removal of a member that had left.
+            node.store().ifPresent(store -> store.services().external().removed(gone));
+            return Answer.json(200, MembersJson.plain(gone));
         } catch (IllegalArgumentException e) {
             return Answer.error(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
