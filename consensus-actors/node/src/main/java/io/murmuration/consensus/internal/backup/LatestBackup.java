@@ -41,15 +41,18 @@ public record LatestBackup(
         }
     }
 
-    /** Checks a backup, and gives its store the index of the last entry, as people compare that. */
+    /** Checks a backup, and gives each group the index of its last entry, which people compare. */
     public static Backup.Summary describe(Source source) throws IOException {
         Backup.Summary summary = source.read((group, content) -> {});
+        if (summary.head().current() && summary.groups().size() == 1) {
+            return summary;
+        }
         List<Backup.Group> groups = new ArrayList<>();
-        for (Backup.Group each : summary.groups()) {
-            long last = each.name().equals(Coordination.STORE)
-                    ? endOf(source, summary).index()
-                    : each.index();
-            groups.add(new Backup.Group(each.name(), last, each.term(), each.version()));
+        try {
+            source.read((each, content) -> groups.add(new Backup.Group(
+                    each.name(), each.index() + GroupImage.countEntries(content), each.term(), each.version())));
+        } catch (IOException ofNewerRelease) {
+            return summary;
         }
         return new Backup.Summary(summary.head(), groups, summary.bytes(), summary.sha256());
     }

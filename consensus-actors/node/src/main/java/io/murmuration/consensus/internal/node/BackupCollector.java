@@ -12,10 +12,13 @@ import io.murmuration.consensus.group.Parking;
 import io.murmuration.consensus.internal.client.GroupClient;
 import io.murmuration.consensus.internal.client.Timing;
 import io.murmuration.consensus.internal.node.GroupLogs.State;
+import io.murmuration.consensus.raft.Configuration;
+import io.murmuration.consensus.raft.ReplicaSet;
 import io.murmuration.consensus.store.Store;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,7 +148,8 @@ public final class BackupCollector {
                             frozen.thenApply(first -> Known.in(first, state.get(), place.clusterId()));
                     replica.actor.tell(new RaftActor.Freeze(frozen, freeze.last(), freeze.isFinal()));
                     return store.thenCombine(
-                            host.groups.states(freeze.last()), (known, states) -> backup(freeze, place, known, states));
+                            host.groups.states(freeze.last()),
+                            (known, states) -> backup(freeze, place, timeOf(freeze, replica), known, states));
                 })
                 .whenComplete((backup, failure) -> {
                     if (failure == null) {
@@ -209,7 +214,28 @@ public final class BackupCollector {
         }
     }
 
-    private static Backup backup(ReplicaHostCommand.Freeze freeze, Place place, Known known, List<State> states) {
+    private static Instant timeOf(ReplicaHostCommand.Freeze freeze, HostedReplica store) {
+        long now = System.currentTimeMillis();
+        return freeze.last() && !freeze.isFinal()
+                ? timeOf(now, store.replica, store.configuration)
+                : Instant.ofEpochMilli(now);
+    }
+
+    /**
+     * Returns the last millisecond that belongs to a replica. Replicas that stop together would
+     * otherwise write different logs to files of one name.
+     */
+    static Instant timeOf(long nowMillis, long replica, Configuration of) {
+        List<Long> all = Stream.of(of.voters(), of.outgoing(), of.learners(), ReplicaSet.of(replica))
+                .flatMapToLong(each -> Arrays.stream(each.toArray()))
+                .distinct()
+                .boxed()
+                .toList();
+        return Instant.ofEpochMilli(nowMillis - Math.floorMod(nowMillis - all.indexOf(replica), all.size()));
+    }
+
+    private static Backup backup(
+            ReplicaHostCommand.Freeze freeze, Place place, Instant now, Known known, List<State> states) {
         List<FrozenGroup> groups = new ArrayList<>(List.of(known.store()));
         Set<String> missing = new TreeSet<>(known.founded());
         Set<String> outdated = new TreeSet<>();
@@ -232,7 +258,6 @@ public final class BackupCollector {
         }
         // Their state stays in the backup, as it may be all that is left of them.
         missing.addAll(outdated);
-        Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         return new Backup(new Backup.Head(place.clusterId(), place.node(), now, current, List.copyOf(missing)), groups);
     }
 
